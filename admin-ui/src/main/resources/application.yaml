@@ -15,6 +15,8 @@ server:
         same-site: lax
         name: leveret
   tomcat:
+    # A connection with a half-sent request takes about 80 KB, because of the header size. Tomcat's 8,192 would fill the heap.
+    max-connections: 2000
     # Only the browser knows under which scheme, host and port it reaches the admin.
     use-relative-redirects: true
     # For a login in cookies, beside the result of a form.

@@ -18,8 +18,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param requireTls whether a node that offers no TLS is refused
  * @param connectTimeout how long to wait for a connection before the next node is tried
  * @param queryTimeout how long to wait for the answer to a query
- * @param commandTimeout how long to wait for the answer to a change; longer than a node waits for the cluster's
- *     agreement
+ * @param commandTimeout how long to wait for the answer to a change or a login; longer than a node waits for the
+ *     cluster's agreement, or for its authentication backends
  */
 @ConfigurationProperties("leveret")
 public record ClusterSettings(

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -24,6 +25,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -41,6 +46,9 @@ import tools.jackson.databind.json.JsonMapper;
  * <p>A node that cannot be reached or answers 503 has done nothing, so the next node is tried, each at most once. A
  * query that gets no answer in time also goes to the next node. A change that gets no answer in time is not sent again,
  * because the node may have made it.
+ *
+ * <p>A login goes to the next node if this one cannot reach the authentication backend. A slow login does not, as long as its
+ * node responds: the backend may have counted a wrong password already.
  */
 public final class NodeClient implements BrokerQueries, BrokerCommands {
     private static final int FAILED = 500;
@@ -49,6 +57,9 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     private static final int UNKNOWN = 504;
     private static final ControlPath AUTHENTICATE = ControlPath.of("authenticate");
     private static final ControlPath MEMBERS = ControlPath.of("node", "process", "members");
+
+    private static final List<ControlPath> BACKEND_PROBES =
+            List.of(ControlPath.of("auth-backends"), ControlPath.of("node", "auth-backends"));
 
     /** About a hundred objects. */
     private static final int IMPORTED_BYTES_PER_TIMEOUT = 16 << 10;
@@ -79,7 +90,15 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     }
 
     /** A request that any node can serve. */
-    private record Call(String method, ControlPath path, byte[] body, Map<String, String> headers, boolean isChange) {}
+    private record Call(String method, ControlPath path, byte[] body, Map<String, String> headers, boolean isChange) {
+        boolean isLogin() {
+            return path.segments().equals(AUTHENTICATE.segments());
+        }
+
+        boolean waitsForBackends() {
+            return isLogin() || BACKEND_PROBES.contains(path);
+        }
+    }
 
     @Override
     public <T> List<T> list(ControlPath path, Class<T> element) {
@@ -181,14 +200,20 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
 
     private ControlResponse send(Call call) {
         List<String> problems = new ArrayList<>();
+        ControlResponse outage = null;
         int first = preferred.get();
         for (int i = 0; i < nodes.size(); i++) {
             int index = Math.floorMod(first + i, nodes.size());
             ControlResponse answer = tryNode(nodes.get(index), call, problems);
-            if (answer != null) {
+            if (answer != null && call.isLogin() && isBackendDown(answer)) {
+                outage = outage == null ? answer : outage;
+            } else if (answer != null) {
                 preferred.compareAndSet(first, index);
                 return answer;
             }
+        }
+        if (outage != null) {
+            return outage;
         }
         throw new BrokerUnavailableException("no node is available: " + String.join("; ", problems));
     }
@@ -196,11 +221,11 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     /** Returns null when the node has done nothing, so that the next one may be tried. */
     private @Nullable ControlResponse tryNode(String node, Call call, List<String> problems) {
         try {
-            ControlResponse answer = client.send(
-                    ControlRequest.of(node, call.method(), call.path().target(), call.body(), timeout(call))
-                            .by(caller.credential())
-                            .withHeaders(call.headers()),
-                    http);
+            ControlRequest request = ControlRequest.of(
+                            node, call.method(), call.path().target(), call.body(), timeout(call))
+                    .by(caller.credential())
+                    .withHeaders(call.headers());
+            ControlResponse answer = call.waitsForBackends() ? awaitBackends(request) : client.send(request, http);
             if (answer.status() == UNAVAILABLE && isUnavailable(answer)) {
                 problems.add(node + ": " + error(answer).reason());
                 return null;
@@ -223,8 +248,50 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
                 throw new UnknownOutcomeException(Causes.requestFailed(node, timeout(call), lost)
                         + "; it is not known whether the change was made");
             }
-            problems.add(Causes.requestFailed(node, timeout(call), lost));
+            problems.add(Causes.requestFailed(
+                    node, call.waitsForBackends() ? settings.queryTimeout() : timeout(call), lost));
             return null;
+        }
+    }
+
+    /** Gives the backends the command timeout, but a silent node only the query timeout: each API request begins with a login. */
+    private ControlResponse awaitBackends(ControlRequest request) throws IOException {
+        CompletableFuture<ControlResponse> pending = client.sendAsync(request, http);
+        ControlResponse answer = within(settings.connectTimeout(), pending);
+        if (answer != null) {
+            return answer;
+        }
+        // Throws if it is the node that is silent.
+        client.send(
+                ControlRequest.of(request.address(), "GET", MEMBERS.target(), new byte[0], settings.queryTimeout()),
+                http);
+        try {
+            answer = within(request.timeout(), pending);
+        } catch (HttpTimeoutException slow) {
+            answer = null;
+        }
+        if (answer == null || answer.status() == UNKNOWN) {
+            throw new AuthBackendUnavailableException(
+                    "the authentication backends of " + request.address() + " did not respond in time");
+        }
+        return isBackendDown(answer) ? checked(answer) : answer;
+    }
+
+    /** Null if there is no response yet. */
+    private static @Nullable ControlResponse within(Duration time, CompletableFuture<ControlResponse> pending)
+            throws IOException {
+        try {
+            return pending.get(time.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException notYet) {
+            return null;
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException();
+        } catch (ExecutionException failed) {
+            if (failed.getCause() instanceof IOException lost) {
+                throw lost;
+            }
+            throw failed.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(failed);
         }
     }
 
@@ -233,7 +300,9 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         // A step of a verification waits for the replication link.
         boolean isVerifying =
                 call.method().equals("POST") && call.path().segments().indexOf("standby") == 0;
-        Duration usual = call.isChange() || isVerifying ? settings.commandTimeout() : settings.queryTimeout();
+        Duration usual = call.isChange() || isVerifying || call.waitsForBackends()
+                ? settings.commandTimeout()
+                : settings.queryTimeout();
         boolean isImport = call.path().segments().indexOf("definitions") == 0;
         return isImport ? usual.multipliedBy(1L + call.body().length / IMPORTED_BYTES_PER_TIMEOUT) : usual;
     }
@@ -243,7 +312,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
             return answer;
         }
         refuseWrongSecret(answer);
-        if (answer.status() == BAD_GATEWAY && error(answer).error().equals(AuthBackendUnavailableException.ERROR)) {
+        if (isBackendDown(answer)) {
             throw new AuthBackendUnavailableException(error(answer).reason());
         }
         throw new BrokerRefusedException(
@@ -256,6 +325,10 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
                     answer.uri().getAuthority() + " refused the admin's request (HTTP 401): "
                             + error(answer).reason());
         }
+    }
+
+    private boolean isBackendDown(ControlResponse answer) {
+        return answer.status() == BAD_GATEWAY && error(answer).error().equals(AuthBackendUnavailableException.ERROR);
     }
 
     private boolean isUnavailable(ControlResponse answer) {

@@ -1,15 +1,18 @@
 package io.leveret.admin.security;
 
 import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.cluster.BrokerRefusedException;
+import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.LoginKind;
+import io.leveret.admin.cluster.UnknownOutcomeException;
 import io.leveret.admin.sso.OidcClient;
+import io.leveret.admin.sso.ProviderException;
 import io.leveret.admin.sso.Tokens;
 import io.leveret.model.control.AuthenticatedUser;
 import io.leveret.model.control.Credentials;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.time.Clock;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -61,20 +64,22 @@ public class ExternalLogins {
         }
         ExternalLogin bare = new ExternalLogin(
                 SignedInUser.identity(user.name(), external), external.ticket(), user.stamp(), untilMillis, null);
-        List<ExternalLogin> choices = new ArrayList<>();
-        if (tokens == null) {
-            choices.add(bare);
-        } else {
-            long renewAt = renewAt(external.expiresAt());
-            choices.add(bare.with(new ExternalLogin.Sso(tokens.refreshToken(), tokens.idToken(), renewAt)));
-            choices.add(bare.with(new ExternalLogin.Sso(tokens.refreshToken(), null, renewAt)));
-            choices.add(bare.with(new ExternalLogin.Sso(null, null, renewAt)));
-        }
+        return fitting(bare, tokens, renewAt(external.expiresAt()), user.name());
+    }
+
+    /** The login with as many of the tokens as fit into cookies. */
+    private ExternalLogin fitting(ExternalLogin login, @Nullable Tokens tokens, long renewAt, String user) {
+        List<ExternalLogin> choices = tokens == null
+                ? List.of(login)
+                : List.of(
+                        login.with(new ExternalLogin.Sso(tokens.refreshToken(), tokens.idToken(), renewAt)),
+                        login.with(new ExternalLogin.Sso(tokens.refreshToken(), null, renewAt)),
+                        login.with(new ExternalLogin.Sso(null, null, renewAt)));
         return choices.stream()
                 .filter(each -> store.length(each) <= SealedCookie.CHARS_MAX)
                 .findFirst()
-                .orElseThrow(() -> new LoginFailedException("The login of " + user.name() + " takes "
-                        + store.length(bare) + " characters in cookies, and the limit is " + SealedCookie.CHARS_MAX
+                .orElseThrow(() -> new LoginFailedException("The login of " + user + " takes "
+                        + store.length(login) + " characters in cookies, and the limit is " + SealedCookie.CHARS_MAX
                         + ". Give the user fewer scopes, or use wildcards in them."));
     }
 
@@ -100,15 +105,41 @@ public class ExternalLogins {
         return login.isPresent();
     }
 
-    /** The user with the present rights; empty when the login has ended. Only the node's clock decides on expiry. */
+    /**
+     * The user with the present rights; empty when the login has ended. Only the node's clock decides on expiry.
+     *
+     * @throws ProviderException if the token has expired, and the provider is unavailable. The login goes on when it is back.
+     */
     public Optional<AuthenticatedUser> current(
             ExternalLogin login, HttpServletRequest request, HttpServletResponse response) {
-        Tokens tokens = renewed(login).orElse(null);
-        if (tokens == null) {
-            return check(LoginKind.TICKET, login.ticket(), request)
-                    .filter(user -> user.stamp().equals(login.stamp()));
+        Optional<Tokens> renewed;
+        try {
+            renewed = renewed(login, request);
+        } catch (ProviderException outage) {
+            return Optional.of(byTicket(login, request).orElseThrow(() -> outage));
         }
-        Optional<AuthenticatedUser> user = check(LoginKind.TOKEN, tokens.accessToken(), request);
+        return renewed.isPresent() ? byTokens(renewed.get(), login, request, response) : byTicket(login, request);
+    }
+
+    private Optional<AuthenticatedUser> byTicket(ExternalLogin login, HttpServletRequest request) {
+        return check(LoginKind.TICKET, login.ticket(), request)
+                .filter(user -> user.stamp().equals(login.stamp()));
+    }
+
+    private Optional<AuthenticatedUser> byTokens(
+            Tokens tokens, ExternalLogin login, HttpServletRequest request, HttpServletResponse response) {
+        Optional<AuthenticatedUser> user;
+        try {
+            user = check(LoginKind.TOKEN, tokens.accessToken(), request);
+        } catch (BrokerUnavailableException | BrokerRefusedException | UnknownOutcomeException unchecked) {
+            // The provider may have revoked the old refresh token. A response has room for only one set of these
+            // cookies.
+            store.save(
+                    fitting(login, tokens, Objects.requireNonNull(login.sso()).renewAtMillis(), login.identity()),
+                    request,
+                    response);
+            throw unchecked;
+        }
         try {
             user.ifPresent(each -> store.save(of(each, tokens, login.untilMillis()), request, response));
             return user;
@@ -118,14 +149,14 @@ public class ExternalLogins {
         }
     }
 
-    private Optional<Tokens> renewed(ExternalLogin login) {
+    private Optional<Tokens> renewed(ExternalLogin login, HttpServletRequest request) {
         ExternalLogin.Sso sso = login.sso();
         String refreshToken = sso == null ? null : sso.refreshToken();
         if (sso == null || refreshToken == null || clock.millis() < sso.renewAtMillis() || settings.sso() == null) {
             return Optional.empty();
         }
         return provider.getObject()
-                .renew(login.ticket(), refreshToken)
+                .renew(login.ticket(), refreshToken, RequestPaths.root(request))
                 .map(fresh -> new Tokens(fresh.accessToken(), fresh.refreshToken(), sso.idToken()));
     }
 

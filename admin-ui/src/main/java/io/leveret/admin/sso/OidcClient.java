@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,12 +45,16 @@ import org.springframework.web.util.UriUtils;
 public final class OidcClient {
     private static final Logger LOG = LoggerFactory.getLogger(OidcClient.class);
 
-    /** Short, so that the login page can tell that the provider is down. Strangers cause no more requests than this allows. */
+    /** Short, so that the login page can tell that the provider is down. */
     private static final Duration DISCOVERY_KEPT = Duration.ofSeconds(15);
 
     /** Until then, requests that a browser sent before it had the new cookie have arrived. */
     private static final Duration RENEWAL_KEPT = Duration.ofSeconds(30);
 
+    /** Anybody can begin a login, or return with a made-up code. A slow provider must not get all request threads that way. */
+    private static final int LOGINS_MAX = 20;
+
+    private final Semaphore logins = new Semaphore(LOGINS_MAX);
     private final SsoSettings settings;
     private final Supplier<RestClient> http;
     private final SharedCalls<Provider> discoveries;
@@ -69,6 +74,17 @@ public final class OidcClient {
         return discoveries.get("", () -> Provider.discover(settings, http.get()));
     }
 
+    private <T> T limited(Supplier<T> step) {
+        if (!logins.tryAcquire()) {
+            throw ProviderHttp.failed(LOGINS_MAX + " logins are waiting for it already");
+        }
+        try {
+            return step.get();
+        } finally {
+            logins.release();
+        }
+    }
+
     /**
      * Begins a login. Like RabbitMQ's UI, it names the resource server as {@code audience} and as {@code resource}.
      *
@@ -76,13 +92,15 @@ public final class OidcClient {
      * @param asksAgain whether the provider must ask for the user, even if it has a session
      */
     public Redirect begin(HttpServletRequest request, String redirectUri, boolean hasResource, boolean asksAgain) {
-        ClientRegistration registration = provider().registration();
+        Provider provider = limited(this::provider);
+        ClientRegistration registration = provider.registration();
+        boolean namesResource = hasResource && !provider.isEntra();
         DefaultOAuth2AuthorizationRequestResolver resolver =
                 new DefaultOAuth2AuthorizationRequestResolver(id -> registration, "/login");
         resolver.setAuthorizationRequestCustomizer(OAuth2AuthorizationRequestCustomizers.withPkce()
                 .andThen(builder -> builder.redirectUri(redirectUri).additionalParameters(parameters -> {
                     if (!settings.resourceServerId().isEmpty()) {
-                        (hasResource ? List.of("audience", "resource") : List.of("audience"))
+                        (namesResource ? List.of("audience", "resource") : List.of("audience"))
                                 .forEach(name -> parameters.put(name, settings.resourceServerId()));
                     }
                     if (asksAgain) {
@@ -98,15 +116,19 @@ public final class OidcClient {
                         Objects.requireNonNull(asked.getAttribute(OidcParameterNames.NONCE)),
                         Objects.requireNonNull(asked.getAttribute(PkceParameterNames.CODE_VERIFIER)),
                         redirectUri,
-                        hasResource,
+                        namesResource,
                         asksAgain));
     }
 
     /** Exchanges the code for tokens, and verifies the ID token. The caller has compared the state. */
     public Tokens finish(PendingLogin pending, String code) {
+        return limited(() -> redeemed(pending, code));
+    }
+
+    private Tokens redeemed(PendingLogin pending, String code) {
         Provider provider = provider();
         RestClientAuthorizationCodeTokenResponseClient client = new RestClientAuthorizationCodeTokenResponseClient();
-        client.setRestClient(provider.http());
+        client.setRestClient(provider.tokenHttp(pending.redirectUri()));
         OidcAuthorizationCodeAuthenticationProvider flow = new OidcAuthorizationCodeAuthenticationProvider(
                 client, asked -> new DefaultOidcUser(List.of(), asked.getIdToken()));
         flow.setJwtDecoderFactory(registration -> provider.idTokenDecoder());
@@ -145,28 +167,30 @@ public final class OidcClient {
     }
 
     /**
-     * New tokens, without an ID token; empty if the provider gives none. Requests of one login share the result, because a provider
+     * New tokens, without an ID token; empty if the provider refuses. Requests of one login share the result, because a provider
      * may revoke a refresh token that is used twice.
      *
      * @param login changes with each renewal
+     * @throws ProviderException if the provider is unavailable, so that the refresh token may still be good
      */
-    public Optional<Tokens> renew(String login, String refreshToken) {
+    public Optional<Tokens> renew(String login, String refreshToken, String adminUrl) {
         return renewals.get(login, () -> {
             try {
-                return Optional.of(refreshed(refreshToken));
+                return Optional.of(refreshed(refreshToken, adminUrl));
             } catch (OAuth2AuthorizationException refused) {
                 LOG.info("The identity provider has not renewed a login: {}", words(refused.getError()));
+                return Optional.empty();
             } catch (ProviderException unavailable) {
                 LOG.warn("A login cannot be renewed. {}", unavailable.getMessage());
+                throw unavailable;
             }
-            return Optional.empty();
         });
     }
 
-    private Tokens refreshed(String refreshToken) {
+    private Tokens refreshed(String refreshToken, String adminUrl) {
         Provider provider = provider();
         RestClientRefreshTokenTokenResponseClient client = new RestClientRefreshTokenTokenResponseClient();
-        client.setRestClient(provider.http());
+        client.setRestClient(provider.tokenHttp(adminUrl));
         // Spring demands the old access token, but does not send it.
         OAuth2AccessToken old = new OAuth2AccessToken(OAuth2AccessToken.TokenType.BEARER, "old", null, null);
         OAuth2AccessTokenResponse response = client.getTokenResponse(new OAuth2RefreshTokenGrantRequest(

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
 import org.springframework.security.oauth2.client.oidc.authentication.OidcIdTokenValidator;
 import org.springframework.security.oauth2.client.registration.ClientRegistration;
 import org.springframework.security.oauth2.core.AuthorizationGrantType;
@@ -89,6 +90,26 @@ record Provider(
         } catch (RestClientException | OAuth2AuthorizationException refused) {
             throw new ProviderException("The identity provider refused to serve " + url + ": " + refused.getMessage());
         }
+    }
+
+    /** Whether it is the v2 endpoint of Entra ID, which refuses the parameter {@code resource} on an error page of its own. */
+    boolean isEntra() {
+        return String.valueOf(registration.getProviderDetails().getIssuerUri()).matches(".*/v2\\.0/?");
+    }
+
+    /**
+     * The client for the token endpoint. RabbitMQ's UI is registered at Entra ID as a single-page application, whose requests need
+     * an {@code Origin}. Other providers get none, because they would compare it with a list that may be empty.
+     *
+     * @param adminUrl any URL under which the browser reaches the admin
+     */
+    RestClient tokenHttp(String adminUrl) {
+        boolean isPublic = registration.getClientAuthenticationMethod().equals(ClientAuthenticationMethod.NONE);
+        return isPublic && isEntra()
+                ? http.mutate()
+                        .defaultHeader(HttpHeaders.ORIGIN, adminUrl.replaceFirst("(//[^/]*).*", "$1"))
+                        .build()
+                : http;
     }
 
     /** It fetches the keys for each token. Logins are rare, and a new key counts at once. */

@@ -71,11 +71,11 @@ final class ProviderHttp {
         }
     }
 
-    /** Only 400 and 401 carry an error of OAuth 2. */
+    /** Only 400 and 401 carry an error of OAuth 2, but some providers refuse a grant with 403. */
     private static ClientHttpResponse send(HttpRequest request, byte[] body, ClientHttpRequestExecution execution) {
         try (ClientHttpResponse response = execution.execute(request, body)) {
             int status = response.getStatusCode().value();
-            if (status != 200 && status != 400 && status != 401) {
+            if (status != 200 && status != 400 && status != 401 && status != 403) {
                 throw failed("HTTP " + status + " from " + request.getURI());
             }
             byte[] bytes = response.getBody().readNBytes(BODY_BYTES_MAX + 1);
@@ -88,7 +88,7 @@ final class ProviderHttp {
         }
     }
 
-    private static ProviderException failed(String reason) {
+    static ProviderException failed(String reason) {
         return new ProviderException("The identity provider is unavailable: " + reason + ".");
     }
 

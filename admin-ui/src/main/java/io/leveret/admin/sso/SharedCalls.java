@@ -12,13 +12,16 @@ import java.util.function.Supplier;
 final class SharedCalls<T> {
     private static final int KEYS_MAX = 500;
 
+    /** From the end of the call, which may have waited for a timeout. */
+    private static final Duration FAILURE_KEPT = Duration.ofSeconds(5);
+
     private final Duration kept;
     private final Clock clock;
     private final Map<String, Call<T>> calls = new LinkedHashMap<>();
 
     private record Call<T>(long untilMillis, CompletableFuture<T> result) {}
 
-    /** @param kept from the start of a call */
+    /** @param kept how long a result counts, from the start of its call */
     SharedCalls(Duration kept, Clock clock) {
         this.kept = kept;
         this.clock = clock;
@@ -34,6 +37,9 @@ final class SharedCalls<T> {
         try {
             return (shared == null ? own.result().completeAsync(task, Runnable::run) : shared.result()).join();
         } catch (CompletionException failed) {
+            synchronized (calls) {
+                calls.replace(key, own, new Call<>(clock.millis() + FAILURE_KEPT.toMillis(), own.result()));
+            }
             throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
         }
     }

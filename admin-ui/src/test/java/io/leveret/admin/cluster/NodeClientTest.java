@@ -3,8 +3,10 @@ package io.leveret.admin.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leveret.admin.fixture.FakeLogins;
 import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.Samples;
+import io.leveret.model.control.Credentials;
 import io.leveret.model.view.NamedView;
 import io.leveret.model.view.QueueView;
 import java.io.IOException;
@@ -14,14 +16,22 @@ import java.net.Socket;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NodeClientTest {
     /** A closed port refuses connections at once, so a long timeout only helps on a slow machine. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private static final ControlPath NAME = ControlPath.of("cluster-name");
+
+    private static final String MEMBERS = "GET /node/process/members";
+    private static final Credentials ANN = new Credentials("ann", "pw", "127.0.0.1");
+    private static final FakeNode.Answer OUTAGE = FakeNode.refused(502, "auth_backend_unavailable", "ldap is down");
+    private static final FakeNode.Answer ACCEPTED = FakeNode.json(200, FakeLogins.external("ldap", "mgt", "t", null));
 
     private final FakeNode first = new FakeNode();
     private final FakeNode second = new FakeNode();
@@ -83,6 +93,45 @@ class NodeClientTest {
         second.shows("/cluster-name", new NamedView("two"));
         NodeClient client = client(FakeNode.SECRET, first.address(), second.address());
         assertThat(client.get(NAME, NamedView.class).name()).isEqualTo("two");
+    }
+
+    @Test
+    void aLoginGoesToANodeThatReachesTheBackend() {
+        first.on(FakeLogins.BY_PASSWORD, request -> OUTAGE);
+        second.on(FakeLogins.BY_PASSWORD, request -> ACCEPTED);
+        NodeClient client = client(FakeNode.SECRET, first.address(), second.address());
+        assertThat(client.authenticate(LoginKind.PASSWORD, ANN)).isPresent();
+
+        second.close();
+        assertThatThrownBy(() -> client.authenticate(LoginKind.PASSWORD, ANN))
+                .isInstanceOf(AuthBackendUnavailableException.class)
+                .hasMessage("ldap is down");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"502, auth_backend_unavailable", "504, unknown_outcome"})
+    void aSlowLoginIsNotRepeated(int status, String error) {
+        CompletableFuture<FakeNode.Answer> late = new CompletableFuture<>();
+        first.on(FakeLogins.BY_PASSWORD, request -> late.join()).on(MEMBERS, request -> {
+            late.complete(FakeNode.refused(status, error, "timed out"));
+            return FakeNode.empty(204);
+        });
+        second.on(FakeLogins.BY_PASSWORD, request -> ACCEPTED);
+
+        assertThatThrownBy(() -> impatientClient().authenticate(LoginKind.PASSWORD, ANN))
+                .isInstanceOf(AuthBackendUnavailableException.class);
+    }
+
+    @Test
+    void aLoginLeavesASilentNode() {
+        CompletableFuture<FakeNode.Answer> late = new CompletableFuture<>();
+        first.on(FakeLogins.BY_PASSWORD, request -> late.join()).on(MEMBERS, request -> {
+            throw new IOException("cut");
+        });
+        second.on(FakeLogins.BY_PASSWORD, request -> ACCEPTED);
+
+        assertThat(impatientClient().authenticate(LoginKind.PASSWORD, ANN)).isPresent();
+        late.complete(FakeLogins.REFUSED);
     }
 
     @Test
@@ -153,8 +202,18 @@ class NodeClientTest {
         return Mutation.put("cluster name", "", "x", NAME, new NamedView("x"));
     }
 
+    /** After the connect timeout, a login counts as slow. */
+    private NodeClient impatientClient() {
+        List<String> nodes = List.of(first.address(), second.address());
+        return client(
+                new ClusterSettings(nodes, FakeNode.SECRET, "", false, Duration.ofSeconds(2), PATIENCE, PATIENCE));
+    }
+
     private static NodeClient client(String secret, String... nodes) {
-        ClusterSettings settings = new ClusterSettings(List.of(nodes), secret, "", false, PATIENCE, PATIENCE, PATIENCE);
+        return client(new ClusterSettings(List.of(nodes), secret, "", false, PATIENCE, PATIENCE, PATIENCE));
+    }
+
+    private static NodeClient client(ClusterSettings settings) {
         Caller nobody = new Caller() {
             @Override
             public String name() {

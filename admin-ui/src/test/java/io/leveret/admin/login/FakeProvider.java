@@ -21,7 +21,9 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import tools.jackson.databind.json.JsonMapper;
 
 /** An identity provider that answers what a test tells it to, also what a real one never would. */
@@ -31,6 +33,9 @@ final class FakeProvider {
     volatile int tokenStatus = 200;
     volatile Map<String, Object> tokenResponse = Map.of();
     volatile boolean isDown;
+    volatile String issuerPath = "";
+    volatile CompletableFuture<Boolean> responding = CompletableFuture.completedFuture(true);
+    final List<String> origins = new CopyOnWriteArrayList<>();
 
     private final HttpServer server;
 
@@ -40,16 +45,22 @@ final class FakeProvider {
         } catch (IOException e) {
             throw new IllegalStateException(e);
         }
-        Map<String, Object> discovery = Map.of(
-                "issuer", url(),
-                "authorization_endpoint", url() + "/authorize",
-                "token_endpoint", url() + "/token",
-                "jwks_uri", url() + "/keys",
-                "end_session_endpoint", url() + "/logout?tenant=a%20b");
-        server.createContext("/.well-known/openid-configuration", exchange -> send(exchange, 200, discovery));
+        Supplier<Map<String, Object>> discovery = () -> Map.of(
+                "issuer",
+                url() + issuerPath,
+                "authorization_endpoint",
+                url() + "/authorize",
+                "token_endpoint",
+                url() + "/token",
+                "jwks_uri",
+                url() + "/keys",
+                "end_session_endpoint",
+                url() + "/logout?tenant=a%20b");
+        server.createContext("/.well-known/openid-configuration", exchange -> send(exchange, 200, discovery.get()));
         server.createContext("/keys", exchange -> send(exchange, 200, new JWKSet(key).toJSONObject()));
         server.createContext("/token", exchange -> {
             tokenRequests.add(fields(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8)));
+            origins.addAll(exchange.getRequestHeaders().getOrDefault("Origin", List.of()));
             send(exchange, tokenStatus, tokenResponse);
         });
         server.start();
@@ -70,8 +81,19 @@ final class FakeProvider {
     /** The claims of a valid ID token. */
     Map<String, Object> claims(String nonce) {
         long now = Instant.now().getEpochSecond();
-        return new HashMap<>(
-                Map.of("iss", url(), "aud", "ui", "sub", "1", "iat", now - 600, "exp", now + 3_600, "nonce", nonce));
+        return new HashMap<>(Map.of(
+                "iss",
+                url() + issuerPath,
+                "aud",
+                "ui",
+                "sub",
+                "1",
+                "iat",
+                now - 600,
+                "exp",
+                now + 3_600,
+                "nonce",
+                nonce));
     }
 
     static String signed(Map<String, Object> claims, ECKey with) throws Exception {
@@ -91,6 +113,7 @@ final class FakeProvider {
     }
 
     private void send(HttpExchange exchange, int status, Map<String, Object> body) throws IOException {
+        responding.join();
         byte[] bytes = JsonMapper.shared().writeValueAsBytes(body);
         exchange.getResponseHeaders().set("Content-Type", "application/json");
         exchange.sendResponseHeaders(isDown ? 503 : status, bytes.length);

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.admin.fixture.FakeLogins;
 import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.WithoutBrowserTest;
+import io.leveret.admin.security.ExternalLogin;
+import io.leveret.admin.security.SealedCookie;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -18,11 +20,15 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.mock.web.MockHttpServletResponse;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.test.context.bean.override.convention.TestBean;
@@ -212,10 +218,63 @@ class SingleSignOnTest extends WithoutBrowserTest {
     }
 
     @Test
-    void anExpiredLoginGoesThroughTheProviderAgainAndChangesNothing() throws Exception {
+    void anOutageOfTheProviderEndsNoLogin() throws Exception {
         finish(begin(), "guest");
         String token = token(get("/vhosts").body());
-        PROVIDER.tokenStatus = 400;
+        PROVIDER.tokenStatus = 503;
+        passes(Duration.ofSeconds(3_590));
+        assertThat(get("/queues").statusCode()).isEqualTo(200);
+
+        NODE.on(FakeLogins.BY_TICKET, request -> FakeLogins.REFUSED);
+        for (HttpResponse<String> response :
+                List.of(get("/queues"), post("/vhosts", Map.of("_csrf", token, "name", "late")))) {
+            assertThat(response.statusCode()).isEqualTo(503);
+            assertThat(response.body()).contains("The identity provider is unavailable");
+        }
+        assertThat(NODE.changes()).isEmpty();
+        assertThat(PROVIDER.tokenRequests).as("the code, and one renewal").hasSize(2);
+
+        PROVIDER.tokenStatus = 200;
+        passes(Duration.ofSeconds(5));
+        assertThat(get("/queues").statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void aRotatedRefreshTokenOutlastsAnOutageOfTheCluster() throws Exception {
+        finish(begin(), "mgt");
+        issues("guest", "unused");
+        NODE.on(FakeLogins.BY_TOKEN, request -> FakeNode.refused(503, "unavailable", "stopping"));
+        passes(Duration.ofHours(1));
+        assertThat(get("/users").statusCode()).isEqualTo(503);
+
+        tokensLiveForAnHour();
+        assertThat(get("/users").statusCode()).isEqualTo(200);
+        assertThat(PROVIDER.tokenRequests.get(0)).containsEntry("refresh_token", "r-guest");
+    }
+
+    @Test
+    void aPasswordLoginFromBeforePasswordsWereDisabledEnds() throws Exception {
+        assertThat(location(withCookie(null))).isEqualTo("/login?expired");
+        assertThat(withCookie(new ExternalLogin.Sso(null, null, Long.MAX_VALUE)).statusCode())
+                .isEqualTo(200);
+    }
+
+    private HttpResponse<String> withCookie(ExternalLogin.@Nullable Sso sso) throws Exception {
+        ExternalLogin login = new ExternalLogin("guest", FakeLogins.ticket("mgt"), "1", Long.MAX_VALUE, sso);
+        MockHttpServletResponse earlier = new MockHttpServletResponse();
+        new SealedCookie<>("leveret-ticket", ExternalLogin.class, FakeNode.SECRET, clock)
+                .write(login, Long.MAX_VALUE, new MockHttpServletRequest(), earlier);
+        return send(HttpRequest.newBuilder(uri("/queues"))
+                .header("Cookie", "leveret-ticket=" + earlier.getCookies()[0].getValue())
+                .build());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {400, 403})
+    void anExpiredLoginGoesThroughTheProviderAgainAndChangesNothing(int refusal) throws Exception {
+        finish(begin(), "guest");
+        String token = token(get("/vhosts").body());
+        PROVIDER.tokenStatus = refusal;
         PROVIDER.tokenResponse = Map.of("error", "invalid_grant");
         NODE.on(FakeLogins.BY_TICKET, request -> FakeLogins.REFUSED);
         passes(Duration.ofHours(1));

@@ -15,9 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.catalina.connector.Connector;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.tomcat.TomcatWebServer;
+import org.springframework.boot.web.server.context.WebServerApplicationContext;
 
 /** Users of LDAP and OAuth 2 in the UI and the API. Each is named guest, like the internal administrator. */
 class ExternalLoginsTest extends WithoutBrowserTest {
@@ -184,6 +188,14 @@ class ExternalLoginsTest extends WithoutBrowserTest {
         assertThat(api("/whoami", "Bearer t" + longest).body()).contains("limit of 32768 bytes");
         assertThat(api("/whoami?" + "q".repeat(9_000), "Bearer token:mgt").body())
                 .contains("limit of 8192 bytes");
+    }
+
+    @Test
+    void theHeaderBuffersOfAllConnectionsFitIntoTheHeap(@Autowired WebServerApplicationContext context) {
+        Connector connector =
+                ((TomcatWebServer) context.getWebServer()).getTomcat().getConnector();
+
+        assertThat(connector.getProperty("maxConnections")).isEqualTo(2_000);
     }
 
     @Test

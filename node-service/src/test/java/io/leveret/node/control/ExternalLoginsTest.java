@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -95,6 +96,16 @@ class ExternalLoginsTest {
             expect(401, authenticate(node, "?with=ticket", ticket));
         } finally {
             users.servicePassword = "http";
+        }
+    }
+
+    @Test
+    void aNodeWithoutTheEntryOfATicketNeitherAllowsNorEndsItsLogin(@TempDir Path folder) throws Exception {
+        String byToken = caller(node, users.grant("oauth2", Set.of()));
+        try (ControlFixture other = new ControlFixture(folder)) {
+            for (String ticket : List.of(caller(node, "http"), byToken)) {
+                expect(502, "not in auth_backends", authenticate(other, "?with=ticket", ticket));
+            }
         }
     }
 

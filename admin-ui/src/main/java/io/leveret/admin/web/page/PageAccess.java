@@ -3,6 +3,7 @@ package io.leveret.admin.web.page;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.security.ExternalLogin;
 import io.leveret.admin.security.ExternalLogins;
+import io.leveret.admin.security.LoginSettings;
 import io.leveret.admin.security.OpenToAll;
 import io.leveret.admin.security.RequestPaths;
 import io.leveret.admin.security.RequiresTag;
@@ -37,8 +38,10 @@ import org.springframework.web.servlet.HandlerInterceptor;
 public class PageAccess implements HandlerInterceptor {
     private final BrokerQueries queries;
     private final ExternalLogins external;
+    private final LoginSettings settings;
 
-    PageAccess(BrokerQueries queries, ExternalLogins external) {
+    PageAccess(BrokerQueries queries, ExternalLogins external, LoginSettings settings) {
+        this.settings = settings;
         this.external = external;
         this.queries = queries;
     }
@@ -53,11 +56,17 @@ public class PageAccess implements HandlerInterceptor {
         }
         Authentication session = SecurityContextHolder.getContext().getAuthentication();
         Object login = session == null ? null : session.getPrincipal();
+        boolean isSso = login instanceof ExternalLogin ticket && ticket.sso() != null;
+        // A cookie may be from before passwords were disabled.
+        if (!isSso && !settings.hasPasswordForm()) {
+            logOut("/login?expired", request, response);
+            return false;
+        }
         SignedInUser now = current(login, request, response)
                 .map(user -> SignedInUser.of(user, queries))
                 .orElse(null);
         if (now == null) {
-            end(login instanceof ExternalLogin ended && ended.sso() != null, request, response);
+            end(isSso, request, response);
             return false;
         }
         // A new context, because the one of the session is shared with its other requests.
@@ -88,8 +97,13 @@ public class PageAccess implements HandlerInterceptor {
             WantedPage.remember(request, response);
             response.sendRedirect(request.getContextPath() + RequestPaths.SSO_START);
         } else {
-            request.logout();
-            response.sendRedirect(request.getContextPath() + (isSso ? "/login?expired" : "/login?ended"));
+            logOut(isSso ? "/login?expired" : "/login?ended", request, response);
         }
+    }
+
+    private static void logOut(String page, HttpServletRequest request, HttpServletResponse response)
+            throws IOException, ServletException {
+        request.logout();
+        response.sendRedirect(request.getContextPath() + page);
     }
 }

@@ -5,6 +5,7 @@ import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.UnknownOutcomeException;
 import io.leveret.admin.security.RequestPaths;
+import io.leveret.admin.sso.ProviderException;
 import io.leveret.admin.web.text.RefusalTexts;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.LinkedHashMap;
@@ -53,6 +54,14 @@ class PageErrors {
                 503,
                 "Your rights cannot be checked now",
                 "Nothing was changed, and you stay logged in. Reason: " + unavailable.getMessage());
+    }
+
+    @ExceptionHandler
+    ModelAndView providerUnavailable(ProviderException unavailable) {
+        return page(
+                503,
+                "Your login cannot be renewed now",
+                "Nothing was changed, and you stay logged in. " + unavailable.getMessage());
     }
 
     @ExceptionHandler

@@ -8,6 +8,7 @@ import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.view.AuthBackendView;
 import io.leveret.node.broker.auth.AuthBackend;
 import io.leveret.node.broker.auth.Authenticator;
+import io.leveret.node.broker.auth.BackendUnavailableException;
 import io.leveret.node.broker.auth.ChainLink;
 import io.leveret.node.broker.auth.GuardedBackend;
 import io.leveret.node.broker.auth.Login;
@@ -84,11 +85,19 @@ public final class AuthenticationResource {
     private Answer renew(Ticket ticket, InetAddress from) {
         Login login = ticket.login();
         String password = ticket.password();
+        boolean isValidToken = login.link().authn().equals(AuthBackend.OAUTH2)
+                && !authenticator().isExpired(login);
+        if (password == null && !isValidToken) {
+            throw ControlRefusal.loginFailed();
+        }
+        // Other nodes may have the entry already, or still. So this one neither allows the login nor ends it.
+        if (!authenticator().chain().contains(login.link())) {
+            throw new BackendUnavailableException(
+                    login.link().toString(),
+                    "it is not in auth_backends on every node. If it has been removed, log in again");
+        }
         if (password == null) {
-            boolean isValid = authenticator().chain().contains(login.link())
-                    && login.link().authn().equals(AuthBackend.OAUTH2)
-                    && !authenticator().isExpired(login);
-            return accepted(isValid ? login : null, null);
+            return accepted(login, null);
         }
         Attempt attempt = new Attempt(login.user().value(), password.getBytes(StandardCharsets.UTF_8), from);
         return accepted(Await.<@Nullable Login>result(authenticator().logIn(attempt, login.link()::equals)), password);
