@@ -125,6 +125,12 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
                 remarks.ignoreSection("auth_" + each, "no effect, because auth_backends does not name " + each);
             }
         }
+        // Single sign-on replaces the password form, so it would lock everybody out.
+        if (settings.hasAny("auth_oauth2")
+                && !chain.contains("oauth2")
+                && variables.remove("LEVERET_ADMIN_OAUTH_ENABLED", "true")) {
+            remarks.warnings().add("management.oauth_enabled: no effect, because auth_backends does not name oauth2");
+        }
     }
 
     /** Sets the name of this node, and the members of its cluster, unless Leveret's own variables do. */

@@ -262,6 +262,15 @@ class RabbitMqSettingsTest {
     }
 
     @Test
+    void singleSignOnIsOffWithoutItsBackend() throws IOException {
+        String keys = "management.oauth_enabled = true\nauth_oauth2.resource_server_id = mq\n";
+        write("rabbitmq.conf", keys);
+        assertThat(read().environment()).doesNotContainKey("LEVERET_ADMIN_OAUTH_ENABLED");
+        write("rabbitmq.conf", keys + "auth_backends.1 = oauth2\n");
+        assertThat(value("LEVERET_ADMIN_OAUTH_ENABLED")).isEqualTo("true");
+    }
+
+    @Test
     void anUnknownBackendIsRefused() throws IOException {
         write("rabbitmq.conf", "auth_backends.1 = internal\nauth_backends.2 = rabbit_auth_backend_ip_range\n");
 
