@@ -92,20 +92,24 @@ public final class LoginChain {
         if (!backend.equals(AuthBackend.OAUTH2)) {
             if (attempt.user().isEmpty()) {
                 return CompletableFuture.completedFuture(new LoginResult.Refused("the user name is empty"));
-            } else if (isTooFar(attempt.user())) {
+            } else if (isTooFar(backend, attempt.user())) {
                 return CompletableFuture.completedFuture(ONLY_LOOPBACK);
             }
         }
         return backends.apply(backend)
                 .authenticate(attempt.user(), attempt.password(), notes)
                 .thenApply(result -> result instanceof LoginResult.Accepted accepted
-                                && isTooFar(accepted.account().name().value())
+                                && isTooFar(backend, accepted.account().name().value())
                         ? ONLY_LOOPBACK
                         : result);
     }
 
-    private boolean isTooFar(String user) {
-        return loopbackUsers.contains(user) && !attempt.from().isLoopbackAddress();
+    /** A directory takes other spellings of a name, too. */
+    private boolean isTooFar(String backend, String user) {
+        return !attempt.from().isLoopbackAddress()
+                && (loopbackUsers.contains(user)
+                        || (backend.equals(AuthBackend.LDAP)
+                                && loopbackUsers.stream().anyMatch(user.strip()::equalsIgnoreCase)));
     }
 
     private CompletionStage<Verdict> authorize(ChainLink link, Account who) {

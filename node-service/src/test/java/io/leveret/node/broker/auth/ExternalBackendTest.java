@@ -165,8 +165,10 @@ class ExternalBackendTest {
     void aLoopbackUserIsRefusedBeforeAnyBackendSeesThePassword() throws Exception {
         start(false, "ldap");
         InetAddress far = InetAddress.getByAddress(new byte[] {10, 0, 0, 1});
-        assertThat(authenticator.logIn("guest", "ldap".getBytes(UTF_8), far).toCompletableFuture())
-                .isCompletedWithValue(null);
+        for (String name : List.of("guest", "GUEST ")) {
+            assertThat(authenticator.logIn(name, "ldap".getBytes(UTF_8), far).toCompletableFuture())
+                    .isCompletedWithValue(null);
+        }
         assertThat(directory.requests).isZero();
     }
 
