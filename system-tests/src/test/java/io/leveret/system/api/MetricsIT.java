@@ -76,6 +76,8 @@ class MetricsIT {
                 .map(found -> found.group())
                 // Only a passive cluster has these: see StandbyClusterIT.
                 .filter(name -> !name.startsWith("leveret_standby_"))
+                // Only a node with an external backend has this: see HttpBackendIT.
+                .filter(name -> !name.equals("leveret_auth_backend_up"))
                 .toList();
         assertThat(names)
                 .isNotEmpty()

@@ -19,6 +19,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URLDecoder;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -209,6 +210,11 @@ class HttpBackendIT {
             assertThat(requestsOf("cached")).isEqualTo(asked);
             waiting.join();
             assertThat(control.get(1, "/node/auth-backends").toString()).contains("/user timed out after 5 s");
+            String metrics = both.leveret().metricsUrl(1);
+            assertThat(both.leveret()
+                            .request(metrics, "GET", "", Duration.ofMinutes(1))
+                            .body())
+                    .containsPattern("leveret_auth_backend_up\\{backend=\"http\"} 0");
         } finally {
             thawed.complete(null);
         }
