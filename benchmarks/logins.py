@@ -18,6 +18,7 @@ import subprocess
 import tempfile
 import time
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
@@ -66,14 +67,14 @@ def slapd(port: int) -> Iterator[Slapd]:
                 process.kill()
 
 
-def cluster_with(name: str, backend: str, server: Slapd, options: argparse.Namespace) -> AbstractContextManager[Cluster]:
+def cluster_with(name: str, backend: str, server: Slapd, port: int, folder: str) -> AbstractContextManager[Cluster]:
     in_group = f'{{in_group, "cn=writers,ou=groups,{BASE}"}}'
-    return started(f"{name}={options.port}=" + shlex.join([
+    return started(f"{name}={port}=" + shlex.join([
         f"LEVERET_AUTH_BACKENDS=internal,{backend}", "LEVERET_AUTH_CACHE_BACKEND=ldap",
         "LEVERET_LDAP_SERVERS=127.0.0.1", f"LEVERET_LDAP_PORT={server.port}",
         f"LEVERET_LDAP_USER_DN_PATTERN=uid=${{username}},ou=people,{BASE}",
         f"LEVERET_LDAP_VHOST_ACCESS_QUERY={in_group}", f"LEVERET_LDAP_RESOURCE_ACCESS_QUERY={in_group}",
-        str(HERE / "cluster.sh"), str(options.port), options.folder]))
+        str(HERE / "cluster.sh"), str(port), folder]))
 
 
 def named(cluster: Cluster, name: str) -> Cluster:
@@ -82,15 +83,17 @@ def named(cluster: Cluster, name: str) -> Cluster:
     return other
 
 
-def cpu(cluster: Cluster, options: argparse.Namespace) -> None:
-    users = [named(cluster, "internal user"), named(cluster, "LDAP user")]
-    users[1].stream_login = f"{USER}:{PASSWORD}"
-    for each in users:
-        cpu_micros(each, options.perf_test, options.warm_up)
-    for _ in range(options.rounds):
-        for each in users:
-            report("CPU per message", "µs", each, cpu_micros(each, options.perf_test, options.seconds))
-        users.reverse()  # the nodes still get faster, which must not favour one user
+def cpu(clusters: list[Cluster], options: argparse.Namespace) -> None:
+    """Both users stream at the same time, because the machine's speed drifts. They swap their clusters after each round."""
+    for round_ in range(-2, options.rounds):
+        users = [named(clusters[0], "internal user"), named(clusters[1], "LDAP user")]
+        users[1].stream_login = f"{USER}:{PASSWORD}"
+        seconds = options.warm_up if round_ < 0 else options.seconds
+        with ThreadPoolExecutor(len(users)) as pool:
+            runs = [pool.submit(cpu_micros, each, options.perf_test, seconds) for each in users]
+        for each, run in zip(users, runs):
+            report("CPU per message" + (", warm-up" if round_ < 0 else ""), "µs", each, run.result())
+        clusters = clusters[::-1]
 
 
 def address(port: int) -> pika.ConnectionParameters:
@@ -155,18 +158,19 @@ def main() -> None:
     parser.add_argument("perf_test", help="the class path of PerfTest")
     parser.add_argument("folder")
     parser.add_argument("--port", type=int, default=6100, help="of the first node; slapd takes the one before it")
-    parser.add_argument("--rounds", type=int, default=4, help="streams for each user")
-    parser.add_argument("--seconds", type=int, default=5, help="of a stream; a latency takes half as long")
-    parser.add_argument("--warm-up", type=int, default=15, help="seconds of each user's stream before those")
+    parser.add_argument("--rounds", type=int, default=8, help="streams for each user")
+    parser.add_argument("--seconds", type=int, default=10, help="of a stream; a latency takes a quarter as long")
+    parser.add_argument("--warm-up", type=int, default=35, help="seconds of the two rounds before those")
     options = parser.parse_args()
     files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
     resource.setrlimit(resource.RLIMIT_NOFILE, (files, files))
     with slapd(options.port - 1) as server:
-        with cluster_with("no cache", "ldap", server, options) as cluster:
-            cpu(cluster, options)
-            outage(cluster, server, max(1, options.seconds // 2))
+        with cluster_with("no cache", "ldap", server, options.port, options.folder) as cluster:
+            with cluster_with("second", "ldap", server, options.port + 100, options.folder) as second:
+                cpu([cluster, second], options)
+            outage(cluster, server, max(1, options.seconds // 4))
             asyncio.run(reconnect(cluster, server))
-        with cluster_with("cache", "cache", server, options) as cluster:
+        with cluster_with("cache", "cache", server, options.port, options.folder) as cluster:
             asyncio.run(reconnect(cluster, server))
 
 
