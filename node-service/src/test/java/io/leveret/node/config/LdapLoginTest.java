@@ -307,6 +307,19 @@ class LdapLoginTest {
     }
 
     @Test
+    void theProbeFailsWhileTheBaseOfNestedGroupsIsMissing() throws Exception {
+        Server server = new Server("127.0.0.1");
+        open("", SERVICE + """
+                , {group_lookup_base, "ou=groups,o=test"},
+                {tag_queries, [{management, {in_group_nested, "cn=admins,o=test"}}]}""");
+        assertThatThrownBy(() -> result(backend.probe())).hasMessageContaining("group_lookup_base");
+
+        server.directory.add("dn: ou=groups,o=test", "objectClass: top");
+
+        result(backend.probe());
+    }
+
+    @Test
     void aFailingSearchOfTheUserIsAnOutageButAnEmptyOneIsNot() throws Exception {
         new Server("127.0.0.1");
         String lookup = PATTERN + "auth_ldap.dn_lookup_attribute = mail\nauth_ldap.dn_lookup_base = ";

@@ -187,9 +187,22 @@ final class LdapBackend implements AuthBackend {
             if (otherBind != null && !otherBind.bindsLike(first)) {
                 request.call(Purpose.LOGIN, otherBind, connection -> true);
             }
+            String groups = queries.groupBase();
+            if (otherBind != null && groups != null) {
+                request.call(Purpose.SEARCH, otherBind, connection -> searchGroups(groups, connection));
+            }
             return true;
         } catch (RejectedException e) {
             throw ServerPool.unavailable(e.reason());
+        }
+    }
+
+    /** To a query, a wrong base only says that nobody is a member. */
+    private static Directory.Found searchGroups(String base, Directory directory) {
+        try {
+            return directory.search(base, Directory.Depth.BASE, "objectClass", List.of("top"));
+        } catch (RejectedException e) {
+            throw ServerPool.unavailable("the search in auth_ldap.group_lookup_base failed: " + e.reason());
         }
     }
 

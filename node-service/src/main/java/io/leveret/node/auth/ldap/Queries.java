@@ -13,6 +13,7 @@ public final class Queries {
     private final Query topic;
     private final boolean accessUsesDirectory;
     private final Map<String, Query> tags;
+    private final @Nullable String groupBase;
 
     /**
      * Reads the Erlang source of each setting.
@@ -27,6 +28,7 @@ public final class Queries {
         this.topic = read("topic_access_query", topic, parser::query);
         this.accessUsesDirectory = parser.usesDirectory();
         this.tags = read("tag_queries", tags, parser::tags);
+        this.groupBase = parser.usesGroupBase() ? groupBase : null;
     }
 
     private static <T> T read(String key, String source, Function<ErlangTerm, T> parser) {
@@ -48,6 +50,12 @@ public final class Queries {
     /** Whether a check after the login can need the server. */
     boolean accessUsesDirectory() {
         return accessUsesDirectory;
+    }
+
+    /** Null if no query searches nested groups. */
+    @Nullable
+    String groupBase() {
+        return groupBase;
     }
 
     Map<String, Query> tags() {

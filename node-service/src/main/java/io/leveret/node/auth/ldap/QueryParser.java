@@ -21,6 +21,7 @@ final class QueryParser {
 
     private final @Nullable String groupBase;
     private boolean usesDirectory;
+    private boolean usesGroupBase;
 
     QueryParser(@Nullable String groupBase) {
         this.groupBase = groupBase;
@@ -29,6 +30,10 @@ final class QueryParser {
     /** Whether any query that it has read can need the server. */
     boolean usesDirectory() {
         return usesDirectory;
+    }
+
+    boolean usesGroupBase() {
+        return usesGroupBase;
     }
 
     /** The queries by their tags. A tag that is listed twice needs either of its queries. */
@@ -127,6 +132,7 @@ final class QueryParser {
         if (groupBase == null) {
             throw fault(term, "it needs auth_ldap.group_lookup_base or auth_ldap.dn_lookup_base");
         }
+        usesGroupBase = true;
         Template group = dn(parts.get(1));
         boolean isSubtree = parts.size() < 4
                 || atom(parts.get(3), term, "subtree", "onelevel", "one_level", "singlelevel", "single_level")
