@@ -5,7 +5,6 @@ import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.auth.AccessRefusedException;
 import io.leveret.node.broker.auth.AnswerPendingException;
-import io.leveret.node.broker.auth.AuthBackend;
 import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.BackendUnavailableException;
 import io.leveret.node.broker.auth.Login;
@@ -229,8 +228,9 @@ public final class Entrance {
             long expiresAt = login.account().expiresAtMillis();
             long millis = Math.min(expiresAt - server.clock().currentTimeMillis(), EXPIRY_MILLIS_MAX);
             expiry = executor.schedule(
-                    () -> connection.force("the token of user '" + login.user() + "' expired at "
-                            + Instant.ofEpochMilli(expiresAt) + ". Renew it with update-secret, or reconnect"),
+                    () -> connection.force(
+                            "the token of user '" + login.user() + "' expired at " + Instant.ofEpochMilli(expiresAt)
+                                    + ". Reconnect with a new token, or in AMQP renew it with update-secret"),
                     services.authenticator().expiryGrace().plusMillis(millis).toNanos());
         }
     }
@@ -248,7 +248,7 @@ public final class Entrance {
             Consumer<@Nullable String> then,
             Consumer<String> notChecked) {
         Login before = context.login();
-        if (!before.link().authn().equals(AuthBackend.OAUTH2)) {
+        if (!before.link().takesTokens()) {
             then.accept(null);
             return;
         }

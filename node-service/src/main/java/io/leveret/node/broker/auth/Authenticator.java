@@ -103,9 +103,8 @@ public final class Authenticator implements AutoCloseable {
                 verdict.steps().stream().anyMatch(each -> each.result().equals(InternalBackend.WRONG_PASSWORD));
         if (login != null) {
             // A token or a namesake must not exempt the name of an internal user from the throttle.
-            if (login.hasInternalRights()
-                    ? !login.link().authn().equals(AuthBackend.OAUTH2)
-                    : !isInternalName(attempt.user())) {
+            if (!isInternalName(attempt.user())
+                    || (login.hasInternalRights() && !login.link().takesTokens())) {
                 throttle.succeeded(attempt.user(), attempt.from());
             }
             return login;

@@ -15,6 +15,11 @@ public record ChainLink(String authn, String authz) {
         return plus < 0 ? new ChainLink(text, text) : new ChainLink(text.substring(0, plus), text.substring(plus + 1));
     }
 
+    /** Whether the secret of a login is a token, which names its user and can be renewed. */
+    public boolean takesTokens() {
+        return authn.equals(AuthBackend.OAUTH2);
+    }
+
     @Override
     public String toString() {
         return authn.equals(authz) ? authn : authn + "+" + authz;

@@ -3,6 +3,7 @@ package io.leveret.node.broker.auth;
 import io.leveret.model.Causes;
 import io.leveret.model.definition.UserDefinition;
 import java.net.InetAddress;
+import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -77,19 +78,19 @@ public final class LoginChain {
     }
 
     private CompletionStage<Verdict> at(ChainLink link) {
-        return step(link.authn(), true, notes -> authenticate(link.authn(), notes))
-                .thenCompose(first -> {
-                    if (!(first instanceof LoginResult.Accepted proven)) {
-                        return done(null);
-                    }
-                    Account who = proven.account();
-                    return link.authn().equals(link.authz()) ? done(login(link, who, who)) : authorize(link, who);
-                });
+        return step(link.authn(), true, notes -> authenticate(link, notes)).thenCompose(first -> {
+            if (!(first instanceof LoginResult.Accepted proven)) {
+                return done(null);
+            }
+            Account who = proven.account();
+            return link.authn().equals(link.authz()) ? done(login(link, who, who)) : authorize(link, who);
+        });
     }
 
-    private CompletionStage<LoginResult> authenticate(String backend, Consumer<String> notes) {
+    private CompletionStage<LoginResult> authenticate(ChainLink link, Consumer<String> notes) {
+        String backend = link.authn();
         // A token names its user itself. Other names are refused first, so that nobody can try their passwords.
-        if (!backend.equals(AuthBackend.OAUTH2)) {
+        if (!link.takesTokens()) {
             if (attempt.user().isEmpty()) {
                 return CompletableFuture.completedFuture(new LoginResult.Refused("the user name is empty"));
             } else if (isTooFar(backend, attempt.user())) {
@@ -109,7 +110,9 @@ public final class LoginChain {
         return !attempt.from().isLoopbackAddress()
                 && (loopbackUsers.contains(user)
                         || (backend.equals(AuthBackend.LDAP)
-                                && loopbackUsers.stream().anyMatch(user.strip()::equalsIgnoreCase)));
+                                && loopbackUsers.stream()
+                                        .anyMatch(Normalizer.normalize(user, Normalizer.Form.NFKC)
+                                                .strip()::equalsIgnoreCase)));
     }
 
     private CompletionStage<Verdict> authorize(ChainLink link, Account who) {

@@ -6,7 +6,6 @@ import io.leveret.model.control.AuthenticatedUser;
 import io.leveret.model.control.Credentials;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.view.AuthBackendView;
-import io.leveret.node.broker.auth.AuthBackend;
 import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.BackendUnavailableException;
 import io.leveret.node.broker.auth.ChainLink;
@@ -67,7 +66,7 @@ public final class AuthenticationResource {
         }
         Predicate<ChainLink> isTried = switch (with) {
             case "password" -> link -> true;
-            case "token" -> link -> link.authn().equals(AuthBackend.OAUTH2);
+            case "token" -> ChainLink::takesTokens;
             // An older admin would go on with the name, which means the internal user.
             default -> ChainLink.INTERNAL::equals;
         };
@@ -85,8 +84,7 @@ public final class AuthenticationResource {
     private Answer renew(Ticket ticket, InetAddress from) {
         Login login = ticket.login();
         String password = ticket.password();
-        boolean isValidToken = login.link().authn().equals(AuthBackend.OAUTH2)
-                && !authenticator().isExpired(login);
+        boolean isValidToken = login.link().takesTokens() && !authenticator().isExpired(login);
         if (password == null && !isValidToken) {
             throw ControlRefusal.loginFailed();
         }
@@ -111,8 +109,7 @@ public final class AuthenticationResource {
         if (login.hasInternalRights() && image.user(login.user()) == null) {
             throw ControlRefusal.loginFailed();
         }
-        boolean isToken = login.link().authn().equals(AuthBackend.OAUTH2);
-        return Answer.of(view(new Ticket(login, isToken ? null : password), image));
+        return Answer.of(view(new Ticket(login, login.link().takesTokens() ? null : password), image));
     }
 
     private Answer ofInternalUser(ControlRequest request) {

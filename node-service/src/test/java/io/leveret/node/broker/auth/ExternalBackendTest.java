@@ -165,7 +165,7 @@ class ExternalBackendTest {
     void aLoopbackUserIsRefusedBeforeAnyBackendSeesThePassword() throws Exception {
         start(false, "ldap");
         InetAddress far = InetAddress.getByAddress(new byte[] {10, 0, 0, 1});
-        for (String name : List.of("guest", "GUEST ")) {
+        for (String name : List.of("guest", "GUEST ", "\uff47uest\u00a0")) {
             assertThat(authenticator.logIn(name, "ldap".getBytes(UTF_8), far).toCompletableFuture())
                     .isCompletedWithValue(null);
         }
