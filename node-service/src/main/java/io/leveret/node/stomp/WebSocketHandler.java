@@ -13,6 +13,7 @@ import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
@@ -64,6 +65,9 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
     private @Nullable Client client;
     private boolean isAnswered;
 
+    /** They are flushed together, so that a flood of pings costs one system call per read. */
+    private boolean hasPongs;
+
     /** The connection behind the WebSocket. */
     interface Client {
 
@@ -78,7 +82,16 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
     void addTo(ChannelPipeline pipeline) {
         pipeline.addLast(
                 new HttpServerCodec(new HttpDecoderConfig().setMaxHeaderSize(HTTP_HEADER_BYTES_MAX)),
-                new HttpObjectAggregator(0, true),
+                new HttpObjectAggregator(0, true) {
+                    // Netty would answer each such request and keep the socket, however little the client reads.
+                    @Override
+                    protected void handleOversizedMessage(ChannelHandlerContext ctx, HttpMessage oversized) {
+                        if (!isAnswered) {
+                            isAnswered = true;
+                            refuse(ctx, HttpResponseStatus.BAD_REQUEST, "A request for a WebSocket must have no body.");
+                        }
+                    }
+                },
                 this);
     }
 
@@ -122,13 +135,23 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private static void take(ChannelHandlerContext ctx, WebSocketFrame frame) {
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) {
+        if (hasPongs) {
+            hasPongs = false;
+            ctx.flush();
+        }
+        ctx.fireChannelReadComplete();
+    }
+
+    private void take(ChannelHandlerContext ctx, WebSocketFrame frame) {
         if (frame instanceof CloseWebSocketFrame) {
             ctx.writeAndFlush(frame.retain());
             ctx.close();
         } else if (frame instanceof PingWebSocketFrame) {
             if (ctx.channel().isWritable()) { // a client that does not read gets no growing queue of pongs
-                ctx.writeAndFlush(new PongWebSocketFrame(frame.content().retain()));
+                ctx.write(new PongWebSocketFrame(frame.content().retain()));
+                hasPongs = true;
             }
         } else {
             ctx.fireChannelRead(frame.content().retain());

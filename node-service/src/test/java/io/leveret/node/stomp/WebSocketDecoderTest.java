@@ -10,17 +10,20 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
 import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocket13FrameEncoder;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import java.util.HexFormat;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class WebSocketDecoderTest {
+public class WebSocketDecoderTest {
     private final EmbeddedChannel server = new EmbeddedChannel(new WebSocketDecoder());
 
     @ParameterizedTest
@@ -48,13 +51,17 @@ class WebSocketDecoderTest {
             server.writeInbound(wire.readRetainedSlice(Math.min(step, wire.readableBytes())));
         }
 
+        assertThat(drain(server)).isEqualTo("first<ping>" + medium + large + "<>");
+    }
+
+    private static String drain(EmbeddedChannel channel) {
         StringBuilder seen = new StringBuilder();
-        for (WebSocketFrame each = server.readInbound(); each != null; each = server.readInbound()) {
+        for (WebSocketFrame each = channel.readInbound(); each != null; each = channel.readInbound()) {
             String text = each.content().toString(ISO_8859_1);
             seen.append(each instanceof BinaryWebSocketFrame ? text : "<" + text + ">");
             each.release();
         }
-        assertThat(seen.toString()).isEqualTo("first<ping>" + medium + large + "<>");
+        return seen.toString();
     }
 
     @ParameterizedTest
@@ -73,6 +80,43 @@ class WebSocketDecoderTest {
         assertThatThrownBy(() -> write(hex)).hasMessageContaining(words);
 
         assertThat(write("81810000000041")).isFalse();
+    }
+
+    /** A coverage-guided fuzzer can call this: see docs/internals/testing.md. */
+    public static void fuzzerTestOneInput(byte[] input) {
+        assertThat(decode(input, 1)).isEqualTo(decode(input, input.length));
+    }
+
+    /** What the decoder passes on, and why it ends. */
+    private static String decode(byte[] input, int step) {
+        EmbeddedChannel channel = new EmbeddedChannel(new WebSocketDecoder());
+        String fault = "";
+        try {
+            for (int from = 0; from < input.length; from += step) {
+                channel.writeInbound(Unpooled.copiedBuffer(input, from, Math.min(step, input.length - from)));
+            }
+        } catch (CorruptedWebSocketFrameException e) {
+            fault = e.getMessage();
+        }
+        String seen = drain(channel);
+        channel.finishAndReleaseAll();
+        return seen + fault;
+    }
+
+    @Test
+    void corruptFramesAreReadOrRefusedAlikeHoweverTheyAreSplit() {
+        byte[] valid = HexFormat.of()
+                .parseHex("018301020304616263" + "8982050607086869" + "80fe0005090a0b0c6465666768"
+                        + "82ff00000000000000020d0e0f106a6b" + "88820000000003e8");
+        assertThat(decode(valid, 1)).hasSize(3 + 4 + 5 + 2 + 4);
+        Random random = new Random(Long.getLong("fuzz.seed", 1));
+        for (int round = 0; round < Integer.getInteger("fuzz.rounds", 1_000); round++) {
+            byte[] bytes = valid.clone();
+            for (int changes = 1 + random.nextInt(3); changes > 0; changes--) {
+                bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
+            }
+            fuzzerTestOneInput(bytes);
+        }
     }
 
     private boolean write(String hex) {

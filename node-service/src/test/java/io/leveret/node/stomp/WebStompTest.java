@@ -271,6 +271,21 @@ class WebStompTest extends StompFixture {
     }
 
     @Test
+    void aRequestWithABodyGetsOneResponseAndEndsItsSocket() throws Exception {
+        broker();
+        try (Socket plain = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            plain.getOutputStream()
+                    .write("POST /ws HTTP/1.1\r\nContent-Length: 1\r\n\r\nx"
+                            .repeat(3)
+                            .getBytes(UTF_8));
+
+            assertThat(new String(plain.getInputStream().readAllBytes(), UTF_8))
+                    .containsOnlyOnce("HTTP/1.1")
+                    .contains("must have no body");
+        }
+    }
+
+    @Test
     void overTls() throws Exception {
         SelfSignedTls tls = new SelfSignedTls();
         protocol = new WebStompProtocol(
