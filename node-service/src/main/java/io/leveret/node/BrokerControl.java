@@ -169,9 +169,11 @@ final class BrokerControl {
             implements ControlScope.Listeners {
         @Override
         public List<ListenerView> open() {
+            Stream<ListenerView> bound = forClients.stream()
+                    .filter(each -> each.protocol().startsWith("amqp") || !clients.hasFailed(each.port()));
             return areSuspended()
                     ? others
-                    : Stream.concat(forClients.stream(), others.stream()).toList();
+                    : Stream.concat(bound, others.stream()).toList();
         }
 
         @Override

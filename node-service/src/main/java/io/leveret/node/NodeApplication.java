@@ -6,6 +6,7 @@ import io.leveret.model.settings.InvalidSettingsException;
 import io.leveret.model.settings.RabbitMqSettings;
 import io.leveret.node.config.ConfigException;
 import io.leveret.node.config.NodeConfig;
+import io.leveret.node.config.StompSettings;
 import io.leveret.node.lifecycle.AdminPort;
 import io.leveret.node.log.NodeLog;
 import io.leveret.node.runtime.FatalFaultHandler;
@@ -49,7 +50,7 @@ public final class NodeApplication {
         RabbitMqSettings settings;
         NodeConfig config;
         try {
-            settings = RabbitMqSettings.read(System.getenv(), RabbitMqSettings.hostName());
+            settings = RabbitMqSettings.read(System.getenv(), RabbitMqSettings.hostName(), StompSettings::faults);
             NodeLog.configure(
                     settings.environment().getOrDefault("LEVERET_LOG_LEVEL", "info"),
                     settings.environment().getOrDefault("LEVERET_LOG_FILE", ""));

@@ -36,6 +36,11 @@ public interface ClientProtocol {
 
     Names names();
 
+    /** Whether the node goes on without a port of this protocol that it cannot open. */
+    default boolean isOptional() {
+        return false;
+    }
+
     /** Where to listen without TLS; port 0 takes a free one. */
     List<InetSocketAddress> addresses();
 

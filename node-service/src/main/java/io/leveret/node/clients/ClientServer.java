@@ -18,6 +18,8 @@ import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -52,6 +54,7 @@ public final class ClientServer implements AutoCloseable {
     private final AcceptLimit limit = AcceptLimit.ofProcess();
     private final List<ClientProtocol> protocols = new ArrayList<>();
     private final List<Channel> listeners = new ArrayList<>();
+    private final Set<Integer> failedPorts = ConcurrentHashMap.newKeySet();
     private int tlsPort;
     private volatile boolean isSuspended;
 
@@ -116,6 +119,7 @@ public final class ClientServer implements AutoCloseable {
      */
     public synchronized int start() {
         int port = 0;
+        failedPorts.clear();
         for (ClientProtocol protocol : protocols) {
             if (Networks.ALL.equals(protocol.proxies())) {
                 LOG.warn(
@@ -149,6 +153,11 @@ public final class ClientServer implements AutoCloseable {
             start();
             isSuspended = false;
         }
+    }
+
+    /** Whether an {@linkplain ClientProtocol#isOptional optional} protocol could not open this port. Any thread. */
+    public boolean hasFailed(int port) {
+        return failedPorts.contains(port);
     }
 
     /** Whether an operator has closed the ports. */
@@ -185,8 +194,14 @@ public final class ClientServer implements AutoCloseable {
                 });
         ChannelFuture binding = bootstrap.bind(address).awaitUninterruptibly();
         if (!binding.isSuccess()) {
-            closeListeners();
-            throw new ListenException(protocol.names().inLogs(), address, binding.cause());
+            ListenException fault = new ListenException(protocol.names().inLogs(), address, binding.cause());
+            if (!protocol.isOptional()) {
+                closeListeners();
+                throw fault;
+            }
+            LOG.warn("{}. The node runs without this port until you restart it", fault.getMessage());
+            failedPorts.add(address.getPort());
+            return 0;
         }
         Channel bound = binding.channel();
         listeners.add(bound);

@@ -5,6 +5,7 @@ import io.leveret.node.broker.auth.AuthBackend;
 import io.leveret.node.broker.auth.BackendSettings;
 import io.leveret.node.broker.auth.ChainLink;
 import io.leveret.node.broker.auth.ChainSettings;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -50,7 +51,7 @@ final class AuthSettings {
                 List.copyOf(chain),
                 backends,
                 Set.copyOf(cached),
-                settings.millis("LEVERET_AUTH_CACHE_TTL_MILLIS", 15_000, 1),
+                cached.isEmpty() ? Duration.ZERO : settings.millis("LEVERET_AUTH_CACHE_TTL_MILLIS", 15_000, 1),
                 settings.flag("LEVERET_AUTH_CACHE_REFUSALS"),
                 settings.seconds("LEVERET_AUTH_EXPIRY_GRACE_SECONDS", 30, 0, 3_600),
                 loopbackUsers(settings));

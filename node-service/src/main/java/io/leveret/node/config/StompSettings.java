@@ -1,5 +1,6 @@
 package io.leveret.node.config;
 
+import io.leveret.model.Causes;
 import io.leveret.model.Networks;
 import io.leveret.model.Plugins;
 import io.leveret.model.ShortString;
@@ -10,11 +11,13 @@ import io.leveret.node.stomp.Framing;
 import io.leveret.node.stomp.StompConfig;
 import io.leveret.node.stomp.WebSocketConfig;
 import io.leveret.node.tls.TlsFiles;
+import io.leveret.node.tls.WatchedBundles;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +61,29 @@ public record StompSettings(
             @Nullable TlsSettings tls,
             @Nullable Networks proxies,
             WebSocketConfig sockets) {}
+
+    /** What would keep STOMP from starting with these variables. Blocks while it loads the certificates. */
+    public static List<String> faults(Map<String, String> variables) {
+        EnvironmentSettings settings = new EnvironmentSettings(variables);
+        try {
+            StompSettings stomp = read(settings);
+            if (stomp.plain != null && !stomp.plain.tlsListeners.isEmpty()) {
+                load(TlsSettings.read(settings));
+            }
+            if (stomp.web != null) {
+                load(stomp.web.tls);
+            }
+            return List.of();
+        } catch (ConfigException | IllegalStateException e) {
+            return List.of(Causes.describe(e));
+        }
+    }
+
+    private static void load(@Nullable TlsSettings tls) {
+        if (tls != null) {
+            WatchedBundles.check(tls.files());
+        }
+    }
 
     /** @throws ConfigException when a setting is wrong */
     static StompSettings read(EnvironmentSettings settings) {

@@ -35,6 +35,11 @@ public record StompProtocol(
     }
 
     @Override
+    public boolean isOptional() {
+        return true;
+    }
+
+    @Override
     public Connection open(Channel socket, SerialExecutor executor, ClientServer server) {
         Endpoints endpoints = Endpoints.of(socket, names());
         Transport transport = new Transport(

@@ -29,6 +29,11 @@ public record WebStompProtocol(
     }
 
     @Override
+    public boolean isOptional() {
+        return true;
+    }
+
+    @Override
     public void addHandlers(ChannelPipeline pipeline) {
         new WebSocketHandler(web, config.loginTimeout()).addTo(pipeline);
     }

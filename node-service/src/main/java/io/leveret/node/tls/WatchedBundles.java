@@ -35,6 +35,11 @@ public final class WatchedBundles implements AutoCloseable {
         worker = Worker.start("tls-files", this::look, faults);
     }
 
+    /** @throws IllegalStateException when the files cannot be used */
+    public static void check(TlsFiles files) {
+        LoadedFiles.of(files);
+    }
+
     private long look() {
         List<String> now = files.digests();
         if (now.equals(seen) && !now.equals(tried)) {

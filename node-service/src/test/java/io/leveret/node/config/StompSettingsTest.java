@@ -26,6 +26,11 @@ class StompSettingsTest {
 
     /** @param file its lines, with semicolons between them */
     private NodeConfig read(String plugin, String file, String variable) throws IOException {
+        return NodeConfig.fromEnvironment(RabbitMqSettings.read(environment(plugin, file, variable), "localhost")
+                .environment());
+    }
+
+    private Map<String, String> environment(String plugin, String file, String variable) throws IOException {
         Files.writeString(folder.resolve("enabled_plugins"), "[" + plugin + "].");
         Files.writeString(folder.resolve("rabbitmq.conf"), file.replace(';', '\n'));
         Map<String, String> environment = new HashMap<>(Map.of(
@@ -38,8 +43,7 @@ class StompSettingsTest {
         if (!variable.isEmpty()) {
             environment.put(variable.split("=")[0], variable.split("=")[1]);
         }
-        return NodeConfig.fromEnvironment(
-                RabbitMqSettings.read(environment, "localhost").environment());
+        return environment;
     }
 
     @ParameterizedTest
@@ -113,9 +117,27 @@ class StompSettingsTest {
         "web_stomp.allow_origin.1 = https://shop.example, did you mean web_stomp.allow_origins",
         "web_stomp.ssl.verfy = verify_peer, did you mean web_stomp.ssl.verify",
         "stomp.default_usr = none, did you mean stomp.default_user",
-        "web_stomp.ws_path = ws, LEVERET_WEB_STOMP_PATH"
+        "web_stomp.ws_path = ws, LEVERET_WEB_STOMP_PATH",
+        "web_stomp.ssl.crl_check = true, revocation",
+        "web_stomp.ssl.port = 9;web_stomp.ssl.certfile = /absent.crt;web_stomp.ssl.keyfile = /absent.key, /absent.",
+        "stomp.listeners.ssl.1 = 8;ssl_options.certfile = /absent.crt;ssl_options.keyfile = /absent.key, /absent."
     })
-    void aWrongSettingStopsTheStart(String line, String words) {
-        assertThatThrownBy(() -> read("rabbitmq_web_stomp", line, "")).hasMessageContaining(words);
+    void aWrongSettingKeepsOnlyStompOff(String lines, String words) throws IOException {
+        RabbitMqSettings settings =
+                RabbitMqSettings.read(environment("rabbitmq_web_stomp", lines, ""), "localhost", StompSettings::faults);
+
+        NodeConfig config = NodeConfig.fromEnvironment(settings.environment());
+        assertThat(settings.remarks().get(0)).contains("STOMP stays off", words);
+        assertThat(ClientListener.allOf(config))
+                .extracting(ClientListener::protocol)
+                .containsExactly("amqp");
+        assertThat(config.stomp().plugins()).isEmpty();
+        assertThat(config.tls()).isNull();
+    }
+
+    @Test
+    void anotherWrongSettingStillStopsTheStart() {
+        assertThatThrownBy(() -> read("rabbitmq_stomp", "stomp.default_usr = none;heartbeet = 3", ""))
+                .hasMessageContaining("heartbeet");
     }
 }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.leveret.model.Networks;
 import io.leveret.model.UserName;
+import io.leveret.model.VhostName;
 import io.leveret.model.control.Credentials;
 import io.leveret.node.broker.auth.Account;
 import io.leveret.node.broker.auth.AuthBackend;
@@ -13,6 +14,8 @@ import io.leveret.node.broker.auth.ChainSettings;
 import io.leveret.node.broker.auth.LoginResult;
 import io.leveret.node.broker.auth.Question;
 import io.leveret.node.broker.auth.Rights;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.Replication;
 import io.leveret.node.clients.ConnectionStatistics;
 import io.leveret.node.clients.ServerLimits;
 import io.leveret.node.clients.TlsConfig;
@@ -30,6 +33,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -95,7 +99,7 @@ class StompConnectionTest extends StompFixture {
     }
 
     /** Accepts everybody, and allows everything but what is called secret. No answer comes at once. */
-    private record SlowBackend() implements AuthBackend, Rights {
+    private record SlowBackend(LongSupplier expiresAtMillis) implements AuthBackend, Rights {
         private static <T> CompletionStage<T> later(T answer) {
             return CompletableFuture.supplyAsync(
                     () -> answer, CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS));
@@ -108,8 +112,8 @@ class StompConnectionTest extends StompFixture {
 
         @Override
         public CompletionStage<LoginResult> authenticate(String user, byte[] password, Consumer<String> notes) {
-            return later(
-                    new LoginResult.Accepted(new Account(new UserName(user), List.of(), Account.NEVER, List.of())));
+            return later(new LoginResult.Accepted(
+                    new Account(new UserName(user), List.of(), expiresAtMillis.getAsLong(), List.of())));
         }
 
         @Override
@@ -138,16 +142,31 @@ class StompConnectionTest extends StompFixture {
         }
     }
 
-    @Test
-    void eachFrameRunsOnceWhileAnExternalBackendIsAsked() throws Exception {
+    private void useExternalBackend(LongSupplier expiresAtMillis) {
         limits = settings -> settings.withAuth(new ChainSettings(
                 List.of(ChainLink.parse("ldap")),
-                Map.of("ldap", time -> new SlowBackend()),
+                Map.of("ldap", time -> new SlowBackend(expiresAtMillis)),
                 Set.of(),
                 Duration.ZERO,
                 false,
                 Duration.ZERO,
                 Set.of()));
+    }
+
+    @Test
+    void aConnectionEndsWhenItsLoginExpires() throws Exception {
+        useExternalBackend(() -> System.currentTimeMillis() + 3_000);
+        StompClient client = socket();
+
+        client.send("CONNECT", "", "login:ann", "passcode:token");
+
+        client.expect("CONNECTED");
+        assertClosedWith(client, "connection_forced", "the token of user 'ann' expired");
+    }
+
+    @Test
+    void eachFrameRunsOnceWhileAnExternalBackendIsAsked() throws Exception {
+        useExternalBackend(() -> Account.NEVER);
         StompClient client = client("login:ann");
 
         client.call("SUBSCRIBE", "", "destination:/topic/k", "id:0");
@@ -250,6 +269,21 @@ class StompConnectionTest extends StompFixture {
         broker().server.connections().unblock();
         publisher.expect("RECEIPT");
         assertThat(consumer.expect("MESSAGE").text()).isEqualTo("during");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SEND, /queue/q", "SEND, /topic/k", "SUBSCRIBE, /queue/q", "SUBSCRIBE, /topic/k"})
+    void aPassiveVhostRefusesPublishersAndSubscribers(String command, String destination) throws Exception {
+        client().call("SEND", "copied", Q);
+        Replication passive = Replication.NONE.with(Replication.Role.PASSIVE).revised();
+        broker().definitions.agree(new DefinitionChange.SetReplication(new VhostName("/"), passive));
+        StompClient client = client();
+
+        client.send(command, "", "destination:" + destination, "id:0", "receipt:1");
+
+        assertThat(assertClosedWith(client, "is passive").header("receipt-id")).isEqualTo("1");
+        assertThat(queues()).containsExactly("q");
+        awaitReady("q", 1);
     }
 
     @Test

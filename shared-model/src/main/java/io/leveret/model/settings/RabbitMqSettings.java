@@ -1,5 +1,6 @@
 package io.leveret.model.settings;
 
+import io.leveret.model.Plugins;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -7,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -39,12 +41,42 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
      * @throws InvalidSettingsException names each setting that is unknown, malformed or refused
      */
     public static RabbitMqSettings read(Map<String, String> environment, String host) {
+        return read(environment, host, variables -> List.of());
+    }
+
+    /**
+     * Reads the files and variables. A fault that only STOMP has turns STOMP off, with a remark: release 1.0.0 ignored its plugins,
+     * so their settings must not keep an upgraded node from starting.
+     *
+     * @param stompFaults finds further faults of STOMP in the variables
+     */
+    public static RabbitMqSettings read(
+            Map<String, String> environment, String host, Function<Map<String, String>, List<String>> stompFaults) {
         SettingsReport remarks = new SettingsReport();
-        RabbitMqSettings settings = read(environment, host, remarks);
-        if (!remarks.faults().isEmpty()) {
-            throw new InvalidSettingsException(remarks.faults());
+        RabbitMqSettings settings = collect(environment, host, remarks);
+        if (Plugins.optionalIn(settings.environment).isEmpty()) {
+            return settings.unless(remarks.faults());
         }
-        return settings;
+        List<String> faults = remarks.faults().isEmpty() ? stompFaults.apply(settings.environment) : remarks.faults();
+        return faults.isEmpty() ? settings : withoutStomp(environment, host, faults);
+    }
+
+    private static RabbitMqSettings withoutStomp(Map<String, String> environment, String host, List<String> faults) {
+        Map<String, String> off = new HashMap<>(environment);
+        Plugins.OPTIONAL.values().forEach(each -> off.put(each, "false"));
+        SettingsReport remarks = new SettingsReport();
+        RabbitMqSettings rest = collect(off, host, remarks).unless(remarks.faults());
+        Stream<String> reasons =
+                faults.stream().map(each -> "STOMP stays off until you correct this and restart the node: " + each);
+        return new RabbitMqSettings(
+                rest.environment, Stream.concat(reasons, rest.remarks.stream()).toList());
+    }
+
+    private RabbitMqSettings unless(List<String> faults) {
+        if (!faults.isEmpty()) {
+            throw new InvalidSettingsException(faults);
+        }
+        return this;
     }
 
     /**
@@ -52,7 +84,7 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
      * that runs while somebody edits its files.
      */
     public static Map<String, String> readUsable(Map<String, String> environment, String host) {
-        return read(environment, host, new SettingsReport()).environment();
+        return collect(environment, host, new SettingsReport()).environment();
     }
 
     /** The name of this machine, after which its node is named. It is {@code localhost} if that name has no address. */
@@ -64,7 +96,7 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
         }
     }
 
-    private static RabbitMqSettings read(Map<String, String> environment, String host, SettingsReport remarks) {
+    private static RabbitMqSettings collect(Map<String, String> environment, String host, SettingsReport remarks) {
         boolean isAbsent = environment.keySet().stream()
                 .noneMatch(each -> each.startsWith("RABBITMQ_")
                         || Set.of(SettingFiles.FOLDER, StateFolder.VARIABLE, Discovery.JOIN, Discovery.DNS)
@@ -119,14 +151,14 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
             SettingMap settings, Map<String, String> variables, SettingsReport remarks) {
         String chain = variables
                 .getOrDefault(AuthChain.CHAIN, "")
-                .replace("cache", variables.getOrDefault(AuthChain.CACHED, ""));
-        for (String each : List.of("ldap", "http", "oauth2")) {
+                .replace("cache", "cache " + variables.getOrDefault(AuthChain.CACHED, ""));
+        for (String each : List.of("cache", "ldap", "http", "oauth2")) {
             if (settings.hasAny("auth_" + each) && !chain.contains(each)) {
                 remarks.ignoreSection("auth_" + each, "no effect, because auth_backends does not name " + each);
             }
         }
         // Single sign-on replaces the password form, so it would lock everybody out.
-        if (settings.hasAny("auth_oauth2")
+        if (settings.has("management.oauth_enabled")
                 && !chain.contains("oauth2")
                 && variables.remove("LEVERET_ADMIN_OAUTH_ENABLED", "true")) {
             remarks.warnings().add("management.oauth_enabled: no effect, because auth_backends does not name oauth2");

@@ -250,10 +250,19 @@ class RabbitMqSettingsTest {
 
     @Test
     void aWrongKeyOfABackendStopsTheNodeOnlyIfTheChainNamesIt() throws IOException {
-        write("rabbitmq.conf", "auth_oauth2.https.crl_check = true\nauth_http.user_pth = x\nauth_ldap.port = x\n");
+        write("rabbitmq.conf", """
+                auth_oauth2.https.crl_check = true
+                auth_http.user_pth = x
+                auth_ldap.port = x
+                auth_cache.cached_backend = amqp
+                """);
+        write("advanced.config", "[{rabbit, [{node_tags, []}]}].");
         assertThat(read().remarks())
-                .hasSize(6)
-                .contains("auth_oauth2.*: no effect, because auth_backends does not name oauth2");
+                .contains(
+                        "auth_oauth2.*: no effect, because auth_backends does not name oauth2",
+                        "auth_cache.*: no effect, because auth_backends does not name cache")
+                .filteredOn(each -> each.contains("auth_"))
+                .hasSize(8);
 
         environment.put("LEVERET_AUTH_BACKENDS", "internal,oauth2");
         assertThatThrownBy(this::read)
@@ -263,7 +272,7 @@ class RabbitMqSettingsTest {
 
     @Test
     void singleSignOnIsOffWithoutItsBackend() throws IOException {
-        String keys = "management.oauth_enabled = true\nauth_oauth2.resource_server_id = mq\n";
+        String keys = "management.oauth_enabled = true\nmanagement.oauth_client_id = ui\n";
         write("rabbitmq.conf", keys);
         assertThat(read().environment()).doesNotContainKey("LEVERET_ADMIN_OAUTH_ENABLED");
         write("rabbitmq.conf", keys + "auth_backends.1 = oauth2\n");

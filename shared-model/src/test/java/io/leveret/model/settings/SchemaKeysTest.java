@@ -56,6 +56,9 @@ class SchemaKeysTest {
                     if (read.environment().equals(plain)
                             && !read.remarks().toString().contains(setting[0])) {
                         wrong.add(line + ": silently ignored");
+                    } else if (rule.effect() != Effect.REFUSED
+                            && read.remarks().toString().contains("STOMP stays off")) {
+                        wrong.add(read.remarks().get(0));
                     }
                 } catch (InvalidSettingsException e) {
                     if (rule.effect() != Effect.REFUSED) {
