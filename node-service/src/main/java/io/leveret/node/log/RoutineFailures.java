@@ -20,6 +20,8 @@ final class RoutineFailures extends TurboFilter {
             new Routine("org.apache.ratis.server", "SegmentedRaftLog: Already running a method"),
             // The caller has timed out, or its node is down.
             new Routine("org.apache.ratis.thirdparty", "Stream closed before write could take place"),
+            // The connection to a lost Raft leader was closed while a request began. That fails, like those under way.
+            new Routine("org.apache.ratis.grpc.client", "call was cancelled"),
             // In a partition Hazelcast refuses requests from members that it has removed. They merge again later.
             new Routine("com.hazelcast.internal.cluster.impl.operations", "java.lang.Illegal"),
             // The other end of such a refusal. We deserialise no exception, so its request times out instead.

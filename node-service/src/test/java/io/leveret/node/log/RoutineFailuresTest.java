@@ -8,6 +8,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
+import org.apache.ratis.grpc.client.GrpcClientRpc;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.Test;
@@ -29,6 +30,7 @@ class RoutineFailuresTest {
         ratis.error("without arguments", starting);
         ratis.error(
                 "resent", new IllegalStateException("a@group-SegmentedRaftLog: Already running a method by Thread"));
+        context.getLogger(GrpcClientRpc.class).error("closed", new IllegalStateException("call was cancelled"));
         ratis.error("disk", new IOException("No space left on device"));
         context.getLogger("io.leveret.node").error("ours", starting);
         root.setLevel(Level.DEBUG);
