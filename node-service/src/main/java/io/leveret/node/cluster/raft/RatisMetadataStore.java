@@ -175,7 +175,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
             }
         }
         if (!isClosing) {
-            removal.raftEnded();
+            removal.raftEnded(clock.nanoTime());
         }
         return CALM_NANOS;
     }

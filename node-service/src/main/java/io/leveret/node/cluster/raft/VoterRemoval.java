@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 public final class VoterRemoval {
     private static final long ATTEMPT_NANOS = Duration.ofSeconds(2).toNanos();
 
+    /** Ratis closes the group of a removed voter first, and says why afterwards. */
+    static final long REASON_NANOS = Duration.ofSeconds(2).toNanos();
+
     /** In election time-outs. A voter that the metadata does not name may be just about to enter itself there. */
     private static final int UNRECORDED_SILENCE = 5;
 
@@ -36,6 +39,8 @@ public final class VoterRemoval {
     private final CompletableFuture<@Nullable Void> removed = new CompletableFuture<>();
     private volatile boolean isExpected;
     private volatile boolean isResigning;
+    private volatile boolean isExcluded;
+    private @Nullable Long endedAt;
     private CompletableFuture<Boolean> strikingOut = CompletableFuture.completedFuture(true);
     private long nextAttempt;
     private int inquiries;
@@ -80,9 +85,12 @@ public final class VoterRemoval {
         return waiter.answer();
     }
 
-    /** Raft has stopped on this node. A node that leaves expects that. */
-    void raftEnded() {
-        if (!isExpected) {
+    /** Raft has stopped on this node. A node that leaves expects that. On each step of the worker of the store. */
+    void raftEnded(long now) {
+        if (endedAt == null) {
+            endedAt = now;
+        }
+        if (!isExpected && !isExcluded && now - endedAt >= REASON_NANOS) {
             faults.fatal(
                     "Raft has stopped after the error above, so this node gets no metadata updates. Restart the node",
                     new IllegalStateException("Ratis has closed the metadata group"));
@@ -91,6 +99,7 @@ public final class VoterRemoval {
 
     /** The cluster goes on without this node. It must not continue with old metadata. */
     void excluded(String why) {
+        isExcluded = true;
         if (isExpected) {
             removed.complete(null);
         } else {
