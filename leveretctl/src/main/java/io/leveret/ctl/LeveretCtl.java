@@ -75,8 +75,8 @@ public final class LeveretCtl {
                     "Error: an argument has letters that the locale cannot represent. Set LC_ALL to a UTF-8 locale from 'locale -a'.");
             return CtlFailure.USAGE;
         }
-        if (List.of(arguments).equals(List.of("--version"))) {
-            return run(new String[] {"version"});
+        if (arguments.length == 1 && arguments[0].matches("--(help|version)")) {
+            return run(new String[] {arguments[0].substring("--".length())});
         }
         Arrays.stream(arguments).forEach(names::add);
         String name = CommandLineParser.verb(arguments);

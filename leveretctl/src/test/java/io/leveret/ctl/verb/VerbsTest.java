@@ -31,6 +31,14 @@ class VerbsTest extends CtlTest {
     }
 
     @Test
+    void theOptionForHelpAloneGivesTheOverview() {
+        Run run = run("--help");
+
+        assertThat(run.status()).isZero();
+        assertThat(run.out()).isEqualTo(run("help").out());
+    }
+
+    @Test
     void eachHeadingOfTheOverviewStandsOnce() {
         assertThat(run("help").out().lines().filter(line -> line.endsWith(":")))
                 .hasSizeGreaterThan(20)
