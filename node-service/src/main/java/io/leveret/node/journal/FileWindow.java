@@ -19,7 +19,10 @@ final class FileWindow {
     private static final Logger LOG = LoggerFactory.getLogger(FileWindow.class);
 
     private long unremarkableBytes = 2 * HeapShare.LARGEST_BODY.bytes();
-    private ByteBuffer buffer;
+    private final ByteBuffer usual = ByteBuffer.allocateDirect(BYTES);
+    /** On the heap while it has a record that is larger than {@link #usual}. */
+    private ByteBuffer buffer = usual;
+
     private @Nullable LogFile file;
     private long start;
     private int filled;
@@ -32,10 +35,6 @@ final class FileWindow {
         FileWindow window = new FileWindow();
         window.hasHeaderChecks = false;
         return window;
-    }
-
-    FileWindow() {
-        buffer = ByteBuffer.allocateDirect(BYTES);
     }
 
     /** Reads a record, and reads ahead by the size of the window. For sequential reads. */
@@ -171,8 +170,13 @@ final class FileWindow {
     /** Empties the window. Needed when a file is reused. */
     void reset() {
         file = null;
+        buffer = usual;
+    }
+
+    /** For a window that may now be idle for long. The memory plan has no room for a large record that stays. */
+    void dropLargeRecord() {
         if (buffer.capacity() > BYTES) {
-            buffer = ByteBuffer.allocateDirect(BYTES);
+            reset();
         }
     }
 
@@ -204,7 +208,8 @@ final class FileWindow {
             int wanted = Math.max(bytes, Math.min(ahead, BYTES));
             if (wanted > buffer.capacity() || (buffer.capacity() > BYTES && wanted <= BYTES)) {
                 warnIfLarge(wanted);
-                buffer = wanted > BYTES ? ByteBuffer.allocate(wanted) : ByteBuffer.allocateDirect(BYTES);
+                reset(); // so that two large buffers are never alive together
+                buffer = wanted > BYTES ? ByteBuffer.allocate(wanted) : usual.clear();
             }
             file = null;
             filled = from.read(buffer.limit(wanted), offset);

@@ -137,6 +137,7 @@ final class JournalCompaction implements ReleaseJob.Context {
      * an exception the step is repeated.
      */
     long step() throws IOException, FsyncFailedException {
+        window.dropLargeRecord();
         takeDrops();
         isOverfull = log.completeFiles() > OVERFULL * settings.logFilesMax();
         ReleaseJob running = job;

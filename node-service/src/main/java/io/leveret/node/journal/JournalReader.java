@@ -64,6 +64,7 @@ final class JournalReader {
             for (int i = 0; i < job.positions.length; i++) {
                 answer(job, i, callback);
             }
+            window.dropLargeRecord();
             nanos.add(clock.nanoTime() - start);
             records.add(job.positions.length);
             callback.finished();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leveret.node.runtime.SystemClock;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -153,6 +155,38 @@ class FileJournalTest {
             journal.recover(owner);
             long position = owner.publish(1, 1, 10);
             await().until(() -> journal.durablePosition() > position);
+        }
+    }
+
+    @Test
+    void aLargeRecordDoesNotStayInMemoryAfterItWasRead() throws Exception {
+        try (FileJournal journal = open(JournalSettings.standard())) {
+            journal.recover(new StreamOwner(journal));
+            long position = journal.append(1, 1, 0, ByteBuffer.allocate(2 * FileWindow.BYTES));
+            journal.commit();
+            await().until(() -> journal.durablePosition() > position);
+            CompletableFuture<WeakReference<byte[]>> read = new CompletableFuture<>();
+
+            journal.read(1, new long[] {position}, new ReadCallback() {
+                @Override
+                public void record(int index, int type, ByteBuffer payload) {
+                    read.complete(new WeakReference<>(payload.array()));
+                }
+
+                @Override
+                public void damaged(int index, String why) {
+                    read.completeExceptionally(new AssertionError(why));
+                }
+
+                @Override
+                public void finished() {}
+            });
+
+            WeakReference<byte[]> buffer = read.get(1, TimeUnit.MINUTES);
+            await().until(() -> {
+                System.gc();
+                return buffer.get() == null;
+            });
         }
     }
 
