@@ -69,6 +69,16 @@ class RunNodeTest {
         assertThat(run("run-node", java("25", PRINT_OPTIONS), Map.of()).out()).contains("-XX:-AOTAdapterCaching");
     }
 
+    @Test
+    void aTinyHeapKeepsSmallRegions() throws IOException, InterruptedException {
+        Path java = java("17", PRINT_OPTIONS);
+        assertThat(run("run-node", java, Map.of("LEVERET_JAVA_OPTS", "-Xmx256m"))
+                        .out())
+                .contains("G1HeapRegionSize=4m");
+        assertThat(run("run-node", java, Map.of("LEVERET_ROLE", "witness")).out())
+                .doesNotContain("G1HeapRegionSize");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"run-node", "run-admin"})
     void onlyTheOwnerMayReadTheData(String script) throws IOException, InterruptedException {
