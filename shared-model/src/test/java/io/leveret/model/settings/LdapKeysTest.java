@@ -67,7 +67,9 @@ class LdapKeysTest {
         String server = "auth_ldap.servers.1 = a\nauth_cache.cached_backend = ldap\n";
 
         assertThat(read(server, "").remarks())
-                .containsExactly("auth_ldap.*: no effect, because auth_backends does not name ldap");
+                .containsExactly(
+                        "auth_cache.*: no effect, because auth_backends does not name cache",
+                        "auth_ldap.*: no effect, because auth_backends does not name ldap");
         assertThat(read(server + "auth_backends.1 = cache", "").remarks()).isEmpty();
     }
 
