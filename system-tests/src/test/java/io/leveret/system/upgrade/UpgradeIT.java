@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -31,6 +32,14 @@ class UpgradeIT {
     private static final List<String> ZONES = List.of("a", "b", "c");
     private static final int KEPT_MESSAGES = 100;
     private static final List<String> BUSY = List.of("all.1", "all.2", "all.3");
+    private static final List<String> FLAGS_AFTER_1_1 = List.of();
+    private static final List<String> FLAGS_AFTER_1_0 = concat(
+            FLAGS_AFTER_1_1,
+            "early_failover",
+            "external_authors",
+            "replica_placement",
+            "replication_history",
+            "standby_verify");
 
     private final History history = new History();
 
@@ -64,23 +73,24 @@ class UpgradeIT {
     @Test
     void fromTheLastRelease() throws Exception {
         start(Release.last());
-        goForthAndBackUnderLoad(List.of(
-                "early_failover", "external_authors", "replica_placement", "replication_history", "standby_verify"));
+        goForthAndBackUnderLoad(FLAGS_AFTER_1_1);
+    }
+
+    @Test
+    void fromFormatThree() throws Exception {
+        start(Release.of("1.0.0"));
+        goForthAndBackUnderLoad(FLAGS_AFTER_1_0);
     }
 
     @Test
     void fromFormatTwo() throws Exception {
         start(Release.of("0.3.0"));
-        goForthAndBackUnderLoad(List.of(
-                "bcc_keys",
-                "disk_recovery",
-                "early_failover",
-                "external_authors",
-                "internal_queues",
-                "passive_clusters",
-                "replica_placement",
-                "replication_history",
-                "standby_verify"));
+        goForthAndBackUnderLoad(
+                concat(FLAGS_AFTER_1_0, "bcc_keys", "disk_recovery", "internal_queues", "passive_clusters"));
+    }
+
+    private static List<String> concat(List<String> flags, String... more) {
+        return Stream.concat(flags.stream(), Stream.of(more)).toList();
     }
 
     /** @param newFlags the feature flags that the earlier release lacks */
@@ -191,7 +201,8 @@ class UpgradeIT {
     private void expectMixed(List<String> formerFlags, List<String> newFlags) throws Exception {
         String status = ctl(PRESENT, 1, "cluster_status");
         System.out.println(status);
-        assertThat(status).contains("raft: leader", "version: " + formerVersion).doesNotContain("Zone: ");
+        assertThat(status).contains("raft: leader", "version: " + formerVersion);
+        assertThat(status.contains("Zone: ")).as("shows zones").isEqualTo(!newFlags.contains("replica_placement"));
         assertThat(flags(PRESENT, 1, "enabled")).containsAll(formerFlags);
         assertThat(flags(PRESENT, 1, "disabled")).containsExactlyInAnyOrderElementsOf(newFlags);
         for (String flag : newFlags) {
