@@ -310,14 +310,6 @@ public final class Cluster extends BrokerCluster {
         environment.merge("LEVERET_JAVA_OPTS", JAVA_OPTIONS, (given, usual) -> usual + " " + given);
         // As on a larger machine, where messages pass from loop to loop.
         environment.putIfAbsent("LEVERET_EVENT_LOOPS", "2");
-        // As long as clients here wait. When a busy machine elects for longer, refusing and cancelling would be no
-        // fault.
-        environment.putIfAbsent("LEVERET_PUBLISH_DEADLINE_SECONDS", "60");
-        if (lab == null) {
-            // Other tests stall these nodes at any moment. Only those with injected faults expect an eviction for that.
-            environment.putIfAbsent("LEVERET_MIRROR_LAG_MILLIS", "0");
-            environment.putIfAbsent("LEVERET_LEADER_SILENCE_MILLIS", "0");
-        }
         environment.put(FIRST_NAME, nodeName(node));
         environment.put("LEVERET_DATA", data(node).toString());
         environment.putAll(discovery);
