@@ -39,7 +39,10 @@ public enum Feature {
     /** An older node drops the zones of nodes, and takes a {@link ReplicaMove} for a bridge. */
     REPLICA_PLACEMENT("Spread replicas over zones, and move them in a rebalance"),
     /** An older node cannot read the grant of an author, or takes the author for an internal user. */
-    EXTERNAL_AUTHORS("Let users of LDAP, OAuth 2 and HTTP backends create shovels, upstreams and migrations");
+    EXTERNAL_AUTHORS("Let users of LDAP, OAuth 2 and HTTP backends create shovels, upstreams and migrations"),
+
+    /** An older node ignores zones when it applies {@link ClusterCommand.Evict} and {@link ClusterCommand.TakeOver}. */
+    ZONE_AWARE_EVICTION("Keep replicas in two zones in sync when a mirror lags or a leader is silent");
 
     private final String description;
 
