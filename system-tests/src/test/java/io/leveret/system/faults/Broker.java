@@ -4,35 +4,49 @@ import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.Lab;
 import io.leveret.system.harness.RabbitMqCluster;
+import io.leveret.system.harness.Release;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Map;
 
-/** The brokers that a {@link Fault} can strike. */
+/** The brokers that the fault tests can run. */
 enum Broker {
-    LEVERET("Leveret") {
-        @Override
-        BrokerCluster start(Lab lab) throws IOException, InterruptedException {
-            return Cluster.start("faults", Scene.NODES, Map.of("LEVERET_DISK_FREE_LIMIT", "20MB"), lab);
-        }
-    },
-    RABBITMQ("RabbitMQ") {
-        @Override
-        BrokerCluster start(Lab lab) throws IOException, InterruptedException {
-            return RabbitMqCluster.start(lab, Scene.NODES);
-        }
-    };
+    LEVERET(""),
+    LEVERET_1_1("1.1.0"),
+    RABBITMQ_3("3.13.7"),
+    RABBITMQ_4("4.2.5");
 
-    private final String title;
+    /** Empty for this checkout. */
+    private final String version;
 
-    Broker(String title) {
-        this.title = title;
+    Broker(String version) {
+        this.version = version;
     }
 
     /** The name for people. */
     String title() {
-        return title;
+        return ((isLeveret() ? "Leveret " : "RabbitMQ ") + version).strip();
+    }
+
+    /** RabbitMQ's violations are reported, but do not fail a test. */
+    boolean isLeveret() {
+        return this == LEVERET || this == LEVERET_1_1;
+    }
+
+    boolean canMirror() {
+        return this != RABBITMQ_4;
     }
 
     /** Starts a cluster of {@link Scene#NODES} nodes in the lab, and waits until all are usable. */
-    abstract BrokerCluster start(Lab lab) throws IOException, InterruptedException;
+    BrokerCluster start(Lab lab) throws IOException, InterruptedException {
+        if (!isLeveret()) {
+            return RabbitMqCluster.start(lab, Scene.NODES, version);
+        }
+        return startLeveret(
+                lab, this == LEVERET ? BrokerCluster.HOME : Release.of(version).build());
+    }
+
+    static Cluster startLeveret(Lab lab, Path checkout) throws IOException, InterruptedException {
+        return Cluster.startFrom(checkout, "faults", Scene.NODES, Map.of("LEVERET_DISK_FREE_LIMIT", "20MB"), lab);
+    }
 }

@@ -74,11 +74,7 @@ enum Fault {
     DEAF {
         @Override
         void strike(Scene scene) throws Exception {
-            int node = scene.any();
-            scene.says("rabbit" + node + " is deaf");
-            for (int other : scene.lab().others(node)) {
-                scene.lab().cut(node, other);
-            }
+            scene.deafen(scene.any());
             scene.last(8, 35);
         }
     },
@@ -86,10 +82,7 @@ enum Fault {
     PARTIAL {
         @Override
         void strike(Scene scene) throws Exception {
-            int[] pair = scene.lab().others(scene.any());
-            scene.says("rabbit" + pair[0] + " and rabbit" + pair[1] + " do not reach each other");
-            scene.lab().cut(pair[0], pair[1]);
-            scene.lab().cut(pair[1], pair[0]);
+            scene.cutLinkOpposite(scene.any());
             scene.last(10, 40);
         }
     },

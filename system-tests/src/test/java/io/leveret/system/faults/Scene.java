@@ -14,7 +14,7 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** A cluster while a {@link Fault} strikes it. It writes down what was done, and when. One thread. */
+/** A cluster while a fault strikes it. It writes down what was done, and when. One thread. */
 final class Scene {
     static final int NODES = 3;
 
@@ -104,6 +104,12 @@ final class Scene {
         }
     }
 
+    void stop(int node) throws Exception {
+        says("stop rabbit" + node);
+        killed.add(node);
+        cluster.stop(node);
+    }
+
     void start(int node) throws Exception {
         says("start rabbit" + node);
         killed.remove(Integer.valueOf(node));
@@ -125,6 +131,22 @@ final class Scene {
         lab.isolate(node);
         isolated = node;
         isolatedSince = System.nanoTime();
+    }
+
+    /** The node receives nothing from the others, which still receive from it. */
+    void deafen(int node) throws Exception {
+        says("rabbit" + node + " is deaf");
+        for (int other : lab.others(node)) {
+            lab.cut(node, other);
+        }
+    }
+
+    /** Cuts the link between the other two nodes, which both still reach this one. */
+    void cutLinkOpposite(int node) throws Exception {
+        int[] pair = lab.others(node);
+        says("rabbit" + pair[0] + " and rabbit" + pair[1] + " do not reach each other");
+        lab.cut(pair[0], pair[1]);
+        lab.cut(pair[1], pair[0]);
     }
 
     void join() throws Exception {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
+import io.leveret.model.PercentEncoding;
 import io.leveret.testing.ErrorLines;
 import io.leveret.testing.LogFile;
 import java.io.IOException;
@@ -110,6 +111,25 @@ public abstract class BrokerCluster implements AutoCloseable, ErrorLines.Log {
                 "/api/policies/%2F/" + name,
                 "{\"pattern\":\"" + pattern + "\",\"apply-to\":\"queues\",\"definition\":" + definition + "}");
         assertThat(answer.status()).as(answer.body()).isIn(201, 204);
+    }
+
+    /** Deletes the policies, exchanges and queues of the vhost "/". */
+    public void clearVhost() throws Exception {
+        deleteEach("/api/policies/%2F");
+        deleteEach("/api/exchanges/%2F");
+        deleteEach("/api/queues/%2F");
+    }
+
+    private void deleteEach(String list) throws Exception {
+        for (JsonNode each : get(list)) {
+            String name = each.path("name").asString();
+            boolean isPredeclared = list.contains("exchanges") && (name.isEmpty() || name.startsWith("amq."));
+            // An exclusive queue goes with its connection.
+            if (!isPredeclared && !each.path("exclusive").asBoolean(false)) {
+                String path = list + "/" + PercentEncoding.encode(name);
+                assertThat(api("DELETE", path, "").status()).as(path).isIn(204, 404);
+            }
+        }
     }
 
     /** The number of the node that leads the queue. */

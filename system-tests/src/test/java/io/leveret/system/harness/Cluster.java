@@ -3,7 +3,6 @@ package io.leveret.system.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Connection;
-import io.leveret.model.PercentEncoding;
 import io.leveret.testing.ErrorLines;
 import io.leveret.testing.FreePorts;
 import java.io.File;
@@ -106,23 +105,9 @@ public final class Cluster extends BrokerCluster {
         } else {
             ErrorLines.watch(shared);
             shared.startTheDead();
-            shared.deleteEach("/api/policies/%2F");
-            shared.deleteEach("/api/exchanges/%2F");
-            shared.deleteEach("/api/queues/%2F");
+            shared.clearVhost();
         }
         return shared;
-    }
-
-    private void deleteEach(String list) throws Exception {
-        for (JsonNode each : get(list)) {
-            String name = each.path("name").asString();
-            boolean isPredeclared = list.contains("exchanges") && (name.isEmpty() || name.startsWith("amq."));
-            // An exclusive queue goes with its connection.
-            if (!isPredeclared && !each.path("exclusive").asBoolean(false)) {
-                String path = list + "/" + PercentEncoding.encode(name);
-                assertThat(api("DELETE", path, "").status()).as(path).isIn(204, 404);
-            }
-        }
     }
 
     /** Ends the shared cluster, so that the next test gets a new one. */
@@ -186,7 +171,14 @@ public final class Cluster extends BrokerCluster {
 
     /** Starts nodes and admin of another checkout, whose programs are packaged. */
     public static Cluster startFrom(Path checkout, String name, int count) throws IOException, InterruptedException {
-        Cluster cluster = new Cluster(name, count, Map.of(), null);
+        return startFrom(checkout, name, count, Map.of(), null);
+    }
+
+    /** The same, with further settings for every node, and in the lab if there is one. */
+    public static Cluster startFrom(
+            Path checkout, String name, int count, Map<String, String> settings, @Nullable Lab lab)
+            throws IOException, InterruptedException {
+        Cluster cluster = new Cluster(name, count, settings, lab);
         cluster.useProgramsOf(checkout);
         return started(cluster);
     }

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster of RabbitMQ nodes, each on a machine of its own in the lab, or all on this machine. A node without a
- * majority pauses. All else that matters to mirrored queues is as by default. The lab has Debian's rabbitmq-server; this
- * machine has the release from the script {@code install-rabbitmq}, if that has run.
+ * majority pauses. All else that matters to mirrored queues is as by default. The releases are those of the script {@code
+ * install-rabbitmq}. Outside the lab, Debian's rabbitmq-server is the fallback if that script has not run.
  */
 public final class RabbitMqCluster extends BrokerCluster {
     private static final String SERVER = "/usr/lib/rabbitmq/bin/rabbitmq-server";
@@ -46,22 +46,37 @@ public final class RabbitMqCluster extends BrokerCluster {
 
     private record Ports(int amqp, int http, int epmd, int distribution, int amqps, int https) {}
 
-    private RabbitMqCluster(@Nullable Lab lab, List<Ports> ports, String settings) throws IOException {
+    private RabbitMqCluster(List<Ports> ports, String settings) throws IOException {
+        this(
+                null,
+                ports,
+                settings,
+                System.getProperty(VERSION) != null || Files.exists(installed().resolve("installed"))
+                        ? installed()
+                        : null);
+    }
+
+    private RabbitMqCluster(@Nullable Lab lab, List<Ports> ports, String settings, @Nullable Path home)
+            throws IOException {
         super("rabbitmq");
         this.lab = lab;
         this.count = ports.size();
         this.ports = ports;
         this.settings = settings;
-        Path installed = installed();
-        boolean isWanted = System.getProperty(VERSION) != null || Files.exists(installed.resolve("installed"));
-        this.home = lab == null && isWanted ? installed : null;
-        assertThat(Path.of(server())).as("RabbitMQ, which .ci/install installs").isExecutable();
+        this.home = home;
+        assertThat(Path.of(server()))
+                .as("RabbitMQ, which system-tests/src/test/install-rabbitmq installs")
+                .isExecutable();
     }
 
-    /** Where the script {@code install-rabbitmq} puts the release. */
+    /** Where the script {@code install-rabbitmq} puts the selected release. */
     static Path installed() {
+        return installed(System.getProperty(VERSION, "3.13.7"));
+    }
+
+    private static Path installed(String version) {
         String cache = System.getenv().getOrDefault("XDG_CACHE_HOME", System.getenv("HOME") + "/.cache");
-        return Path.of(cache, "leveret/rabbitmq", System.getProperty(VERSION, "3.13.7"));
+        return Path.of(cache, "leveret/rabbitmq", version);
     }
 
     private String server() {
@@ -75,7 +90,7 @@ public final class RabbitMqCluster extends BrokerCluster {
 
     /** @param settings lines for rabbitmq.conf, in which AMQPS_PORT and HTTPS_PORT stand for free ports of each node */
     public static RabbitMqCluster startHere(int count, String settings) throws IOException, InterruptedException {
-        return start(new RabbitMqCluster(null, freePorts(count), settings));
+        return start(new RabbitMqCluster(freePorts(count), settings));
     }
 
     /** Starts one node on loopback, with the rabbitmq.conf, advanced.config and enabled_plugins of this folder. */
@@ -87,7 +102,7 @@ public final class RabbitMqCluster extends BrokerCluster {
                 distribution.listener.interface = 127.0.0.1
                 """.formatted(ports.get(0).amqp());
         RabbitMqCluster cluster =
-                new RabbitMqCluster(null, ports, loopback + Files.readString(files.resolve("rabbitmq.conf")));
+                new RabbitMqCluster(ports, loopback + Files.readString(files.resolve("rabbitmq.conf")));
         cluster.files = files;
         return start(cluster);
     }
@@ -102,9 +117,9 @@ public final class RabbitMqCluster extends BrokerCluster {
         return ports;
     }
 
-    /** Starts the nodes, and waits until all are usable. */
-    public static RabbitMqCluster start(Lab lab, int count) throws IOException, InterruptedException {
-        return start(new RabbitMqCluster(lab, Collections.nCopies(count, USUAL), ""));
+    /** Starts nodes of this release, which listen only inside the lab, and waits until all are usable. */
+    public static RabbitMqCluster start(Lab lab, int count, String version) throws IOException, InterruptedException {
+        return start(new RabbitMqCluster(lab, Collections.nCopies(count, USUAL), "", installed(version)));
     }
 
     private static RabbitMqCluster start(RabbitMqCluster cluster) throws IOException, InterruptedException {
@@ -134,9 +149,9 @@ public final class RabbitMqCluster extends BrokerCluster {
     }
 
     private void configure() throws IOException {
+        String bridges = ", rabbitmq_shovel_management, rabbitmq_federation_management, rabbitmq_auth_mechanism_ssl";
         Files.writeString(
-                folder().resolve("enabled_plugins"),
-                "[rabbitmq_management, rabbitmq_shovel_management, rabbitmq_federation_management, rabbitmq_auth_mechanism_ssl].\n");
+                folder().resolve("enabled_plugins"), "[rabbitmq_management" + (lab == null ? bridges : "") + "].\n");
         for (int node = 1; node <= count; node++) {
             configure(node, ports.get(node - 1));
         }

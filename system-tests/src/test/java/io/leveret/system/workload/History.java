@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -142,18 +143,10 @@ public final class History {
 
     /** The longest time in which no publish to the queue was confirmed, in milliseconds. */
     public long longestGapMillis(String queue, long from, long to) {
-        long last = from;
-        long longest = 0;
-        for (long each : published.values().stream()
+        LongStream confirms = published.values().stream()
                 .filter(publish -> publish.queue.equals(queue) && publish.answer == Answer.ACK)
-                .mapToLong(publish -> publish.answered)
-                .filter(time -> time > from && time < to)
-                .sorted()
-                .toArray()) {
-            longest = Math.max(longest, each - last);
-            last = each;
-        }
-        return TimeUnit.NANOSECONDS.toMillis(Math.max(longest, to - last));
+                .mapToLong(publish -> publish.answered);
+        return Gaps.longest(confirms, from, to).toMillis();
     }
 
     /** The longest time that a publish has waited for its confirm, of those sent since then, in milliseconds. */
