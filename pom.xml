@@ -285,6 +285,7 @@
     <profile><id>incident</id><properties><groups>incident</groups><tier>all</tier></properties></profile>
     <profile><id>members</id><properties><groups>members</groups><tier>all</tier></properties></profile>
     <profile><id>operator</id><properties><groups>operator</groups><tier>all</tier></properties></profile>
+    <profile><id>routing</id><properties><groups>routing</groups><tier>all</tier></properties></profile>
     <profile><id>scripts</id><properties><groups>scripts</groups><tier>all</tier></properties></profile>
     <profile><id>suites</id><properties><groups>suites</groups><tier>all</tier></properties></profile>
     <profile><id>tools</id><properties><groups>tools</groups><tier>all</tier><hostile.stride>1</hostile.stride></properties></profile>
