@@ -77,7 +77,7 @@ final class BarrierReads {
         }
         served.removeIf(each -> hasExpired(each, now));
         if (underWay == null && !served.isEmpty() && nextAttempt - now <= 0) {
-            CompletableFuture<RaftClientReply> next = raft.barrier();
+            CompletableFuture<RaftClientReply> next = raft.barrier(now);
             underWay = next;
             nudgeNanos = NUDGE_NANOS;
             nextNudge = now + nudgeNanos;

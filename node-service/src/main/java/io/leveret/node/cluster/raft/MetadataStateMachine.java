@@ -266,6 +266,19 @@ final class MetadataStateMachine extends BaseStateMachine {
         return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
+    /** Responds to a {@link TermCheck}. */
+    @Override
+    public CompletableFuture<Message> queryStale(Message request, long minIndex) {
+        return getServer().thenApply(server -> {
+            try {
+                return TermCheck.response(
+                        server.getDivision(getGroupId()).getInfo().getCurrentTerm());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
         applier.elected();

@@ -79,6 +79,7 @@ final class RaftLink implements RaftCalls, AutoCloseable {
     private long lastStepDown;
     private int stepDowns;
     private final PeerCalls peers;
+    private final TermCheck termCheck = new TermCheck(this::requestTerm);
 
     /** @param answering see {@link RaftGuard} */
     RaftLink(MetadataSettings settings, MemberState state, StateMachine.Registry machines, Runnable answering)
@@ -231,13 +232,14 @@ final class RaftLink implements RaftCalls, AutoCloseable {
         RaftClientRequest request = request(leader, RaftClientRequest.writeRequestType())
                 .setMessage(Message.valueOf(ByteString.copyFrom(command)))
                 .build();
-        if (leader.equals(self)) {
-            return local(request);
-        }
+        return leader.equals(self) ? local(request) : remote(request);
+    }
+
+    private CompletableFuture<RaftClientReply> remote(RaftClientRequest request) {
         rpc.addRaftPeers(members());
         return rpc.sendRequestAsyncUnordered(request).whenComplete((reply, failure) -> {
             if (failure != null) {
-                peers.closeCalls(leader, failure);
+                peers.closeCalls(request.getServerId(), failure);
             }
         });
     }
@@ -259,13 +261,29 @@ final class RaftLink implements RaftCalls, AutoCloseable {
         peers.closeCalls(peer, reason);
     }
 
-    /** Completes when this node has applied everything that was agreed before the call. */
-    CompletableFuture<RaftClientReply> barrier() {
+    /** Completes when this node has applied everything that was agreed before the call. One thread. */
+    CompletableFuture<RaftClientReply> barrier(long now) {
+        RaftServer.Division division = division();
+        long term = division == null ? 0 : division.getInfo().getCurrentTerm();
+        RaftPeerId leader = leader();
         // The only voter would answer at once, while it still applies the log that it has found at its start.
-        if (isLeader() && !isReadyLeader()) {
-            return CompletableFuture.failedFuture(new IOException("the Raft leader has not applied its log yet"));
+        if (division == null || leader == null || (isLeader() && !isReadyLeader())) {
+            return CompletableFuture.failedFuture(new IOException("no Raft leader has applied its log yet"));
         }
-        return local(request(self, RaftClientRequest.readRequestType())
+        CompletableFuture<RaftClientReply> read = local(request(self, RaftClientRequest.readRequestType())
+                .setMessage(Message.EMPTY)
+                .build());
+        List<RaftPeerId> voterIds = members().stream().map(RaftPeer::getId).toList();
+        return termCheck
+                .verify(term, voterIds, List.of(self, leader), now)
+                .thenCompose(verified -> read)
+                .thenCompose(reply -> division.getInfo().getCurrentTerm() == term
+                        ? read
+                        : CompletableFuture.failedFuture(new IOException("the Raft term changed during a read")));
+    }
+
+    private CompletableFuture<RaftClientReply> requestTerm(RaftPeerId voter) {
+        return remote(request(voter, RaftClientRequest.staleReadRequestType(0))
                 .setMessage(Message.EMPTY)
                 .build());
     }

@@ -44,7 +44,7 @@ final class RaftTuning {
         log(properties);
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         RaftServerConfigKeys.Read.setTimeout(properties, seconds(REQUEST_SECONDS));
-        // A lease depends on clocks. Without it an up-to-date read asks the majority.
+        // Ratis's lease depends on clocks, and an up-to-date read must not: see TermCheck.
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, false);
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, settings.snapshotEntries());

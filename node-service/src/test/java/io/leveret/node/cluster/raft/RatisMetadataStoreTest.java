@@ -29,7 +29,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -122,19 +121,33 @@ class RatisMetadataStoreTest extends MetadataStores {
     }
 
     @Test
-    void anAnsweredChangeIsVisibleOnEveryNode() throws Exception {
+    void anUpToDateReadIncludesEveryAcknowledgedChange() throws Exception {
         startAll();
         List<RatisMetadataStore> all = List.copyOf(stores.values());
-        for (RatisMetadataStore each : all) {
-            each.answerWhen(() -> CompletableFuture.allOf(all.stream()
-                    .map(store -> store.clusterUpToDate().toCompletableFuture())
-                    .toArray(CompletableFuture[]::new)));
-        }
         for (int i = 0; i < 30; i++) {
             VhostName name = new VhostName("v" + i);
             get(all.get(i % all.size()).submit(vhost(name.value())));
-            assertThat(all).allMatch(store -> store.image().vhost(name) != null);
+            for (RatisMetadataStore each : all) {
+                assertThat(get(each.upToDate()).vhost(name)).isNotNull();
+            }
         }
+    }
+
+    @Test
+    void aLeaderWithoutAMajorityServesNoUpToDateRead() throws Exception {
+        // The leader must not step down before the read.
+        electionMin = Duration.ofSeconds(4);
+        startAll();
+        String name = leader();
+        RatisMetadataStore leader = stores.get(name);
+        get(leader.clusterUpToDate());
+        for (String follower : NAMES) {
+            if (!follower.equals(name)) {
+                stop(follower);
+            }
+        }
+
+        assertThat(leader.clusterUpToDate()).failsWithin(Duration.ofSeconds(2));
     }
 
     @Test

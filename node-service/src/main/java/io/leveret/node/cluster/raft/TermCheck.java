@@ -1,0 +1,103 @@
+package io.leveret.node.cluster.raft;
+
+import io.leveret.model.Majority;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Verifies with a majority of the voters that no newer Raft term has begun. Ratis skips that step of a linearizable read if it has
+ * confirmed the same commit index before, so a deposed leader would serve old state.
+ *
+ * <p>Called on the worker of the store. Bound: one request in flight per voter, with the checks of one request timeout behind it.
+ */
+final class TermCheck {
+    /** A failed request replaces the connection, which is too expensive to repeat for every read. */
+    private static final long BACKOFF_NANOS = Duration.ofMillis(250).toNanos();
+
+    private final Function<RaftPeerId, CompletableFuture<RaftClientReply>> termRequest;
+    private final Map<RaftPeerId, Peer> peers = new HashMap<>();
+
+    TermCheck(Function<RaftPeerId, CompletableFuture<RaftClientReply>> termRequest) {
+        this.termRequest = termRequest;
+    }
+
+    /** A voter's response to the request. */
+    static Message response(long term) {
+        return Message.valueOf(ByteString.copyFrom(
+                ByteBuffer.allocate(Long.BYTES).putLong(term).flip()));
+    }
+
+    /**
+     * Completes when a majority has reported a term no higher than {@code term}, and fails when that has become impossible.
+     *
+     * @param implied the nodes that the read itself involves, and that are therefore not asked
+     */
+    CompletableFuture<@Nullable Void> verify(
+            long term, Collection<RaftPeerId> voters, Collection<RaftPeerId> implied, long now) {
+        peers.keySet().retainAll(voters);
+        List<RaftPeerId> others =
+                voters.stream().filter(each -> !implied.contains(each)).toList();
+        AtomicInteger needed = new AtomicInteger(Majority.of(voters.size()) - (voters.size() - others.size()));
+        CompletableFuture<@Nullable Void> result = new CompletableFuture<>();
+        if (needed.get() <= 0) {
+            result.complete(null);
+            return result;
+        }
+        CompletableFuture.allOf(others.stream()
+                        .map(id -> peers.computeIfAbsent(id, Peer::new)
+                                .confirms(term, result, now)
+                                .thenAccept(isConfirmed -> {
+                                    if (isConfirmed && needed.decrementAndGet() == 0) {
+                                        result.complete(null);
+                                    }
+                                }))
+                        .toArray(CompletableFuture[]::new))
+                .thenRun(() -> result.completeExceptionally(new IOException("no majority confirms term " + term)));
+        return result;
+    }
+
+    private final class Peer {
+        private final RaftPeerId id;
+        private CompletableFuture<Boolean> last = CompletableFuture.completedFuture(false);
+        private volatile @Nullable Long backoffUntil;
+
+        Peer(RaftPeerId id) {
+            this.id = id;
+        }
+
+        /** Sends a new request after the previous one has ended, unless the check is decided by then. Never fails. */
+        CompletableFuture<Boolean> confirms(long term, CompletableFuture<?> check, long now) {
+            last = last.thenCompose(previous -> {
+                Long until = backoffUntil;
+                if (check.isDone() || (until != null && until - now > 0)) {
+                    return CompletableFuture.completedFuture(false);
+                }
+                return termRequest.apply(id).handle((reply, failure) -> {
+                    backoffUntil = failure == null ? null : now + BACKOFF_NANOS;
+                    return failure == null && reply.isSuccess() && isAtMost(reply.getMessage(), term);
+                });
+            });
+            return last;
+        }
+    }
+
+    /** Releases before 1.2.0 respond without their term, which proves only that they are reachable. */
+    private static boolean isAtMost(@Nullable Message response, long term) {
+        return response == null
+                || response.getContent().isEmpty()
+                || response.getContent().asReadOnlyByteBuffer().getLong() <= term;
+    }
+}
