@@ -32,7 +32,8 @@ class UpgradeIT {
     private static final List<String> ZONES = List.of("a", "b", "c");
     private static final int KEPT_MESSAGES = 100;
     private static final List<String> BUSY = List.of("all.1", "all.2", "all.3");
-    private static final List<String> FLAGS_AFTER_1_1 = List.of("zone_aware_eviction");
+    private static final List<String> FLAGS_AFTER_1_1 =
+            List.of("routing_lease", "transient_exchanges", "zone_aware_eviction");
     private static final List<String> FLAGS_AFTER_1_0 = concat(
             FLAGS_AFTER_1_1,
             "early_failover",
@@ -167,7 +168,8 @@ class UpgradeIT {
         try (Connection declaring = cluster.connect(node);
                 Connection publishing = cluster.connect(node % NODES + 1)) {
             Channel channel = declaring.createChannel();
-            channel.exchangeDeclare(name, "fanout", true);
+            // Most are not durable, which is the default of many client libraries.
+            channel.exchangeDeclare(name, "fanout", node == 1);
             channel.queueDeclare(name, true, false, false, Map.of());
             channel.queueBind(name, name, "");
             channel = publishing.createChannel();
@@ -184,11 +186,14 @@ class UpgradeIT {
         try (Connection connection = cluster.connect(1)) {
             Channel channel = connection.createChannel();
             for (String name : kept) {
-                channel.exchangeDeclarePassive(name);
                 assertThat(channel.messageCount(name)).as(name).isEqualTo(KEPT_MESSAGES);
                 for (int i = 0; i < KEPT_MESSAGES; i++) {
                     assertThat(channel.basicGet(name, true).getBody()).isEqualTo(body(name, i));
                 }
+                channel.basicPublish(name, "", null, new byte[0]);
+                assertThat(channel.messageCount(name))
+                        .as("%s is still bound", name)
+                        .isOne();
             }
         }
     }

@@ -52,6 +52,13 @@ public sealed interface ClusterCommand {
      */
     record NodeBack(NodeUp up, Map<Long, Long> replicas) implements ClusterCommand {}
 
+    /**
+     * The whole cluster has been down, so its non-durable exchanges are deleted. Needs {@link Feature#TRANSIENT_EXCHANGES}.
+     *
+     * @param exitedBoots the processes that have exited; the command is stale if any other is recorded as live
+     */
+    record DeleteTransientExchanges(Map<NodeName, Long> exitedBoots) implements ClusterCommand {}
+
     /** A node has failed. */
     record NodeDown(NodeName node, long boot) implements ClusterCommand {}
 

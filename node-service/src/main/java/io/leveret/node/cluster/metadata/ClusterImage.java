@@ -122,6 +122,10 @@ public final class ClusterImage {
         return nodes.get(name);
     }
 
+    public boolean hasTransientExchanges() {
+        return !transientExchanges.isEmpty();
+    }
+
     /** Whether the node is in maintenance. */
     public boolean isDraining(NodeName name) {
         ClusterNode node = nodes.get(name);

@@ -218,6 +218,15 @@ public final class CommandCodec {
                         in.getList(from -> Map.entry(from.getVar(), from.getVar())).stream()
                                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))));
         form(
+                16,
+                ClusterCommand.DeleteTransientExchanges.class,
+                (out, c) -> out.putList(
+                        new TreeMap<>(c.exitedBoots()).entrySet(),
+                        (to, each) -> nodeBoot(to, each.getKey(), each.getValue())),
+                in -> new ClusterCommand.DeleteTransientExchanges(
+                        in.getList(from -> Map.entry(node(from), from.getVar())).stream()
+                                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))));
+        form(
                 5,
                 NodeDown.class,
                 (out, c) -> nodeBoot(out, c.node(), c.boot()),

@@ -56,6 +56,7 @@ final class CommandRules {
             rule(ClusterCommand.NodeBack.class, (edit, c) -> NodeRules.up(edit, c.up(), c.replicas())),
             rule(NodeDown.class, (edit, c) -> NodeRules.down(edit, c.node(), c.boot(), Cause.FAILURE)),
             rule(NodeLeaving.class, (edit, c) -> NodeRules.down(edit, c.node(), c.boot(), Cause.STOP)),
+            rule(ClusterCommand.DeleteTransientExchanges.class, NodeRules::deleteTransientExchanges),
             rule(SetDraining.class, NodeRules::setDraining),
             rule(ForgetNode.class, NodeRules::forget),
             rule(LeaveCluster.class, NodeRules::leave),

@@ -42,7 +42,11 @@ public enum Feature {
     EXTERNAL_AUTHORS("Let users of LDAP, OAuth 2 and HTTP backends create shovels, upstreams and migrations"),
 
     /** An older node ignores zones when it applies {@link ClusterCommand.Evict} and {@link ClusterCommand.TakeOver}. */
-    ZONE_AWARE_EVICTION("Keep replicas in two zones in sync when a mirror lags or a leader is silent");
+    ZONE_AWARE_EVICTION("Keep replicas in two zones in sync when a mirror lags or a leader is silent"),
+    /** An older node closes the link at a request for a lease. */
+    ROUTING_LEASE("Hold publishes on a node whose definitions may be stale"),
+    /** An older node deletes a non-durable exchange once every node has restarted, even one at a time. */
+    TRANSIENT_EXCHANGES("Keep non-durable exchanges until the whole cluster has been down");
 
     private final String description;
 

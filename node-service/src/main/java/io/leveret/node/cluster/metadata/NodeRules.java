@@ -113,6 +113,16 @@ final class NodeRules {
         return queue;
     }
 
+    static Outcome deleteTransientExchanges(ClusterEdit edit, ClusterCommand.DeleteTransientExchanges command) {
+        for (ClusterNode node : edit.nodes.values()) {
+            if (node.isLive()
+                    && !Long.valueOf(node.boot()).equals(command.exitedBoots().get(node.name()))) {
+                return Outcome.refused(RefusalKind.STALE, "node " + node.name() + " is running");
+            }
+        }
+        return edit.define(new DefinitionChange.DeleteLost(List.of(), List.copyOf(edit.transientExchanges.keySet())));
+    }
+
     static Outcome setDraining(ClusterEdit edit, SetDraining command) {
         ClusterNode known = edit.nodes.get(command.node());
         if (known == null) {
@@ -272,17 +282,19 @@ final class NodeRules {
 
     private static void deleteLost(ClusterEdit edit, List<QueueName> queues) {
         List<ExchangeName> exchanges = new ArrayList<>();
-        edit.transientExchanges.forEach((name, declared) -> {
-            if (!isRemembered(edit, declared)) {
-                exchanges.add(name);
-            }
-        });
+        if (!new FeatureFlags(edit.image()).isEnabled(Feature.TRANSIENT_EXCHANGES)) {
+            edit.transientExchanges.forEach((name, declared) -> {
+                if (!isRemembered(edit, declared)) {
+                    exchanges.add(name);
+                }
+            });
+        }
         if (!queues.isEmpty() || !exchanges.isEmpty()) {
             edit.define(new DefinitionChange.DeleteLost(queues, exchanges));
         }
     }
 
-    /** An exchange that is not durable exists while at least one node has been up since its declaration. */
+    /** Releases before 1.2.0 keep a non-durable exchange only while a process runs that predates it. */
     private static boolean isRemembered(ClusterEdit edit, long declared) {
         for (ClusterNode node : edit.nodes.values()) {
             if (node.isLive() && node.upSince() < declared) {

@@ -72,6 +72,13 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
         return result;
     }
 
+    /** Completes with whether the member's host refuses connections to its link port, which proves that no process runs. */
+    public CompletionStage<Boolean> isRefusing(NodeName member) {
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        client.knock(member, outcome -> result.complete(outcome == PeerClient.Knock.REFUSED));
+        return result;
+    }
+
     @Override
     public void close() {
         server.close();

@@ -268,7 +268,7 @@ class QueueRulesTest {
     }
 
     @Test
-    void aTransientExchangeStaysWhileOneNodeHasBeenUpSinceItsDeclaration() {
+    void withoutItsFlagATransientExchangeEndsWithTheLastProcessThatPredatesIt() {
         ExchangeName name = new ExchangeName(Scenario.V, "t");
         s.apply(new ClusterCommand.Define(new DefinitionChange.DeclareExchange(
                 new ExchangeDefinition(name, "fanout", false, false, false, Map.of()))));
