@@ -1,15 +1,16 @@
 package io.leveret.node;
 
 import io.leveret.model.Causes;
-import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.timeline.TimelineEntry;
 import io.leveret.node.broker.event.DefinitionEvents;
 import io.leveret.node.clients.ConnectionRegistry;
 import io.leveret.node.cluster.features.FeatureFile;
 import io.leveret.node.cluster.features.FeatureKeeper;
+import io.leveret.node.cluster.lease.LeaseService;
 import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.node.cluster.metadata.NodeIdentity;
+import io.leveret.node.cluster.metadata.TransientExchangeRestorer;
 import io.leveret.node.cluster.peer.NettyPeerTransport;
 import io.leveret.node.cluster.placement.PlacementController;
 import io.leveret.node.cluster.placement.PlacementSettings;
@@ -22,12 +23,12 @@ import io.leveret.node.config.NodeConfig;
 import io.leveret.node.config.PartSettings;
 import io.leveret.node.control.definitions.StartDefinitions;
 import io.leveret.node.control.scope.ControlScope;
-import io.leveret.node.coordination.MetadataBarrier;
 import io.leveret.node.coordination.SeenProcesses;
 import io.leveret.node.coordination.SilentLeaders;
 import io.leveret.node.journal.FileJournal;
 import io.leveret.node.lifecycle.ClusterConnector;
 import io.leveret.node.lifecycle.ClusterLeave;
+import io.leveret.node.lifecycle.ClusterRestartDetector;
 import io.leveret.node.lifecycle.DataFolder;
 import io.leveret.node.lifecycle.ForceBootWatch;
 import io.leveret.node.lifecycle.HangingDisk;
@@ -115,6 +116,9 @@ final class Broker implements MemberCommands.OpenBroker {
     private final FileJournal journal;
     private final RatisMetadataStore store;
     private final NettyPeerTransport transport;
+    private final SeenProcesses seen;
+    private final TransientExchangeRestorer restorer;
+    private final LeaseService leases;
     private final LocalReplicas replicas;
     private final DiskDeadline diskDeadline;
     private final HangingDisk hangingDisk;
@@ -163,7 +167,9 @@ final class Broker implements MemberCommands.OpenBroker {
             journal = open(data.openJournal(clock, faults, diskDeadline));
             store = open(newStore());
             transport = open(new NettyPeerTransport(settings.peers(identity, handshakes), loops, randomness));
-            answerWhenKnownEverywhere();
+            seen = new SeenProcesses(transport, node -> store.isSilent(node, config.netTickTime()));
+            restorer = new TransientExchangeRestorer(store, loops.next());
+            leases = newLeaseService();
             replicas = new LocalReplicas(new LocalReplicas.Dependencies(
                     store, journal, transport, loops.all(), clock, settings.replication(), config.role()));
             forceBoots = recoverReplicas();
@@ -214,10 +220,12 @@ final class Broker implements MemberCommands.OpenBroker {
                 settings.metadata(data.path()), identity, settings.placement(randomness), clock, faults);
     }
 
-    private void answerWhenKnownEverywhere() {
-        MetadataBarrier barrier =
-                new MetadataBarrier(this::othersUp, store::applied, store::reach, transport, loops.next());
-        store.answerWhen(() -> barrier.appliedByAll().thenCompose(done -> data.isKept()));
+    private LeaseService newLeaseService() {
+        LeaseService service = new LeaseService(
+                new LeaseService.Dependencies(store, transport, seen, restorer, data::isKept, loops.next(), clock),
+                config.publishDeadline());
+        store.propagateWith(service);
+        return service;
     }
 
     /** Reads the journal. What it has decides whether this node can return after a forced start. */
@@ -252,13 +260,6 @@ final class Broker implements MemberCommands.OpenBroker {
         return metrics == null ? storedAtStart.plus(now) : now.plus(storedAtStart);
     }
 
-    /** The other nodes that the metadata has as up. A node that is down serves no clients. */
-    private List<NodeName> othersUp() {
-        return BrokerParts.othersWithClients(store).stream()
-                .filter(store.cluster()::isLive)
-                .toList();
-    }
-
     private <T extends AutoCloseable> T open(T part) {
         return opened.add(part);
     }
@@ -274,7 +275,10 @@ final class Broker implements MemberCommands.OpenBroker {
         StartDefinitions definitions = file == null ? null : StartDefinitions.read(file);
         watchForceBoots();
         FeatureKeeper features = keepFeatures();
-        SeenProcesses seen = meetCluster();
+        meetCluster();
+        if (!await(ClusterRestartDetector.run(store, transport, loops.next()), "the state of the other nodes")) {
+            restorer.start();
+        }
         if (!config.isWitness() && !store.cluster().isFormed()) {
             await(store.propose(config.firstStart().form(definitions, randomness)), "the cluster to form");
         }
@@ -287,7 +291,8 @@ final class Broker implements MemberCommands.OpenBroker {
                 parts.authenticator,
                 parts.bridges,
                 parts.links);
-        startReplicas(seen);
+        startReplicas();
+        restorer.start();
         store.addMajorityListener(new Pausing());
         await(features.announced(), "the cluster to record this node's feature flags");
         config.limits().applyTo(parts.memory, parts.disk);
@@ -342,14 +347,15 @@ final class Broker implements MemberCommands.OpenBroker {
         return open(new FeatureKeeper(store, new FeatureFile(data.path()), control.version(), config.zone(), faults));
     }
 
-    private SeenProcesses meetCluster() throws IOException, InterruptedException, ExecutionException {
+    private void meetCluster() throws IOException, InterruptedException, ExecutionException {
         restartReason.thenAccept(reason -> abandoned.completeExceptionally(new IOException(reason.why())));
         parts.alarms.listenTo(transport);
-        return new ClusterConnector(settings, data, store, transport, progress, opened, faults)
-                .make(identity, restartReason, abandoned);
+        new ClusterConnector(settings, data, store, transport, progress, opened, faults)
+                .make(identity, seen, restartReason, abandoned);
+        leases.start();
     }
 
-    private void startReplicas(SeenProcesses seen) throws IOException, InterruptedException, ExecutionException {
+    private void startReplicas() throws IOException, InterruptedException, ExecutionException {
         if (config.isWitness() && store.cluster().load(config.nodeName()).replicas() > 0) {
             throw new IOException("LEVERET_ROLE: " + config.nodeName() + " holds queues, so it cannot become a witness."
                     + " Start it as before and reset it, or remove it with" + " forget_cluster_node");
@@ -378,7 +384,12 @@ final class Broker implements MemberCommands.OpenBroker {
     Optional<List<QueueName>> leave(Duration within) throws IOException, InterruptedException {
         keepFeatures();
         return new ClusterLeave(store, replicas, others.client(), abandoned)
-                .run(() -> startReplicas(meetCluster()), within);
+                .run(
+                        () -> {
+                            meetCluster();
+                            startReplicas();
+                        },
+                        within);
     }
 
     /** Does much of what {@link #start} does, and serves no client. */
@@ -387,8 +398,9 @@ final class Broker implements MemberCommands.OpenBroker {
         await(store.start(), "the metadata");
     }
 
-    private void await(CompletionStage<?> stage, String what) throws InterruptedException, ExecutionException {
+    private <T> T await(CompletionStage<T> stage, String what) throws InterruptedException, ExecutionException {
         new StartWait(abandoned).until(stage, () -> what);
+        return stage.toCompletableFuture().get();
     }
 
     /** A node without a majority stops serving, because the other nodes may decide otherwise without it. */
@@ -454,6 +466,7 @@ final class Broker implements MemberCommands.OpenBroker {
                     "some queue leaders were not transferred");
         }
 
+        waitFor(leases.release(), CLIENTS_GONE_WITHIN, "the routing lease was not released");
         replicas.deliveredAtStop().storeIn(data.path());
         opened.close();
     }

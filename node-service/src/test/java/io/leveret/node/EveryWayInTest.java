@@ -18,6 +18,7 @@ import io.leveret.node.broker.vhost.WayIn;
 import io.leveret.node.broker.vhost.WayIn.Rule;
 import io.leveret.node.clients.ClientTotals.Total;
 import io.leveret.node.clients.ServerLimits;
+import io.leveret.node.cluster.metadata.SharedMetadata;
 import io.leveret.node.control.view.JsonProperties;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,16 +54,16 @@ import tools.jackson.databind.json.JsonMapper;
 class EveryWayInTest {
     /** The columns are in the order of {@link Rule}. */
     private static final String TABLE = """
-                        rights size user_id expiration alarms internal copy replies tracing statistics
-            CLIENT      x      x    x       x          x      x        x    x       x       x
-            HTTP        x      x    x       x          x      x        x    x       x       x
-            BRIDGE      x      -    -       -          x      x        x    x       x       x
-            STANDBY     x      -    -       -          x      x        -    x       x       x
-            QUEUE_LINK  x      -    -       -          x      -        -    -       x       -
-            MOVE        -      -    -       -          x      -        -    -       -       -
-            RESTORE     -      -    -       -          x      -        -    -       -       -
-            DEAD_LETTER -      -    -       -          -      -        -    -       -       -
-            NOTICE      -      -    -       -          -      -        -    -       -       -
+                        lease rights size user_id expiration alarms internal copy replies tracing statistics
+            CLIENT      x     x      x    x       x          x      x        x    x       x       x
+            HTTP        x     x      x    x       x          x      x        x    x       x       x
+            BRIDGE      x     x      -    -       -          x      x        x    x       x       x
+            STANDBY     x     x      -    -       -          x      x        -    x       x       x
+            QUEUE_LINK  x     x      -    -       -          x      -        -    -       x       -
+            MOVE        x     -      -    -       -          x      -        -    -       -       -
+            RESTORE     -     -      -    -       -          x      -        -    -       -       -
+            DEAD_LETTER x     -      -    -       -          -      -        -    -       -       -
+            NOTICE      -     -      -    -       -          -      -        -    -       -       -
             """;
 
     private static final JsonMapper JSON = new JsonMapper();
@@ -143,7 +144,7 @@ class EveryWayInTest {
             }
             case ALARMS -> "blocked";
             case INTERNAL_EXCHANGES -> throughInternalExchange();
-            case STANDBY_COPY, REPLIES, TRACING, STATISTICS -> null;
+            case LEASE, STANDBY_COPY, REPLIES, TRACING, STATISTICS -> null;
         };
         Callable<Boolean> effect = switch (rule) {
             case STANDBY_COPY -> copied();
@@ -155,6 +156,8 @@ class EveryWayInTest {
         Callable<String> send = prepare(way);
         if (rule == Rule.ALARMS) {
             node.connections().block("low on disk");
+        } else if (rule == Rule.LEASE) {
+            effect = ((SharedMetadata.Node) node.scope().store()).expireLease()::isDone;
         }
 
         if (isApplied && refusal != null) {

@@ -12,6 +12,7 @@ import io.leveret.node.broker.vhost.Confirms;
 import io.leveret.node.broker.vhost.Firehose;
 import io.leveret.node.broker.vhost.PublishPath;
 import io.leveret.node.broker.vhost.Routed;
+import io.leveret.node.broker.vhost.StaleDefinitionsException;
 import io.leveret.node.broker.vhost.VirtualHost;
 import io.leveret.node.broker.vhost.WayIn;
 import io.leveret.node.runtime.MessagePool;
@@ -117,7 +118,7 @@ final class LocalTarget implements Target {
             routed = again != null && again.queues().stream().noneMatch(QueueHandle::isDeleted)
                     ? again
                     : destinations(tag, message);
-        } catch (AccessRefusedException e) {
+        } catch (AccessRefusedException | BridgeException e) {
             listener().ended(String.valueOf(e.getMessage()));
             return;
         } catch (BrokerException e) {
@@ -163,13 +164,21 @@ final class LocalTarget implements Target {
         return false;
     }
 
-    private Routed destinations(long tag, Message message) {
-        QueueHandle only = handle;
-        if (plan.to().isKeepingOrigin() && only != null) {
-            return path().admit(message, only);
+    private Routed destinations(long tag, Message message) throws BridgeException {
+        QueueHandle only = plan.to().isKeepingOrigin() ? handle : null;
+        Routed routed = admit(message, only);
+        return routed.receivers() == 0 && listener().hasNewDefinitions(tag) ? admit(message, only) : routed;
+    }
+
+    /** Blocks the bridge's thread while this node's definitions may be stale. */
+    private Routed admit(Message message, @Nullable QueueHandle only) throws BridgeException {
+        while (true) {
+            try {
+                return only == null ? path().admit(message) : path().admit(message, only);
+            } catch (StaleDefinitionsException e) {
+                LocalBroker.await(path().whenCurrent());
+            }
         }
-        Routed routed = path().admit(message);
-        return routed.receivers() == 0 && listener().hasNewDefinitions(tag) ? path().admit(message) : routed;
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.vhost.BrokerException;
 import io.leveret.node.broker.vhost.PublishPath;
 import io.leveret.node.broker.vhost.Routed;
+import io.leveret.node.broker.vhost.StaleDefinitionsException;
 import io.leveret.node.broker.vhost.WayIn;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.Numbering 
     private final PublishPath path;
     private final PublisherConfirms confirms;
     private final PublisherConfirms.Sink toClient;
+    private final BiConsumer<Content, Routed> takeRouted = this::take;
     /** The queues that this channel has published to: they are told when it closes. */
     private final Map<QueueHandle, CopyCounts> queues = new IdentityHashMap<>();
 
@@ -127,47 +130,38 @@ public final class ChannelPublisher implements Publisher, PublishPath.Numbering 
     }
 
     public void publish(Content content) {
-        Routed routed = admitIfKnown(content);
-        if (routed == null) {
-            admitLater(content, found -> take(content, found));
-        } else {
-            take(content, routed);
-        }
+        admit(content, takeRouted, false);
     }
 
     /** The first half of {@link #publish}: checks and routes a message. {@link #take} may follow. */
     public void admit(Content content, Consumer<Routed> then) {
+        admitChecked(content, (same, routed) -> then.accept(routed), false);
+    }
+
+    private void admitChecked(Content content, BiConsumer<Content, Routed> then, boolean isUpToDate) {
         channel.whenChecked(() -> {
             planBatchEnd();
-            Routed routed = admitIfKnown(content);
-            if (routed == null) {
-                admitLater(content, then);
-            } else {
-                then.accept(routed);
-            }
+            admit(content, then, isUpToDate);
         });
     }
 
-    /** Null if this node does not know the exchange. */
-    private @Nullable Routed admitIfKnown(Content content) {
+    /** Suspends the channel if this node must catch up before it can route the message. */
+    private void admit(Content content, BiConsumer<Content, Routed> then, boolean isUpToDate) {
+        Routed routed;
         try {
-            return admit(content);
+            routed = admit(content);
+        } catch (StaleDefinitionsException e) {
+            channel.await(path.whenCurrent(), current -> admitChecked(content, then, isUpToDate));
+            return;
         } catch (BrokerException e) {
-            if (e.kind() != BrokerException.Kind.NOT_FOUND) {
+            if (e.kind() != BrokerException.Kind.NOT_FOUND || isUpToDate) {
                 throw e;
             }
-            return null;
+            // Another node may have declared the exchange just now.
+            channel.await(context.vhost().upToDate(), nothing -> admitChecked(content, then, true));
+            return;
         }
-    }
-
-    /** Another node may have declared the exchange just now: this node catches up, then routes again. */
-    private void admitLater(Content content, Consumer<Routed> then) {
-        channel.await(
-                context.vhost().upToDate(),
-                nothing -> channel.whenChecked(() -> {
-                    planBatchEnd();
-                    then.accept(admit(content));
-                }));
+        then.accept(content, routed);
     }
 
     private Routed admit(Content content) {

@@ -44,14 +44,15 @@ public record ClusterConnector(
      * @param restartReason completed when the data folder turns out not to fit the cluster, now or later
      * @param aborted ends all waiting when it fails
      */
-    public SeenProcesses make(
-            NodeIdentity identity, CompletableFuture<RestartReason> restartReason, CompletableFuture<Object> aborted)
+    public void make(
+            NodeIdentity identity,
+            SeenProcesses seen,
+            CompletableFuture<RestartReason> restartReason,
+            CompletableFuture<Object> aborted)
             throws IOException, InterruptedException, ExecutionException {
         progress.outvoted()
                 .thenAccept(others -> restartReason.complete(
                         new RestartReason("its metadata contradicts that of " + others, null, true)));
-        SeenProcesses seen = new SeenProcesses(
-                transport, node -> store.isSilent(node, settings.config().netTickTime()));
         transport.listen(new RaftPeerListener(store));
 
         // Before the links: a node that sees a new link calls this node's Raft at once, and backs off if that fails.
@@ -88,7 +89,6 @@ public record ClusterConnector(
         Renaming.finish(data.files(), store, aborted);
         opened.add(new RosterKeeper(store, data.files(), roster.clusterId(), this::linkTo, faults));
         wait.until(progress.confirmed(), () -> "links to a majority that has the same metadata as this node");
-        return seen;
     }
 
     private void linkTo(Roster roster) {

@@ -11,12 +11,12 @@ import java.util.stream.Stream;
  * The seeds of a simulation. Half are fixed, and half follow from the {@link SourceHash}. {@code -DPREFIX.rounds} sets their
  * number, {@code -DPREFIX.from} makes them consecutive, and {@code -DPREFIX.seed} runs one with a trace.
  */
-record Seeds(Class<?> test, String prefix, int usualRounds) {
+public record Seeds(Class<?> test, String prefix, int usualRounds) {
     boolean isTraced() {
         return Long.getLong(prefix + ".seed") != null;
     }
 
-    List<Long> all() {
+    public List<Long> all() {
         if (isTraced()) {
             return List.of(Long.getLong(prefix + ".seed"));
         }
@@ -34,7 +34,7 @@ record Seeds(Class<?> test, String prefix, int usualRounds) {
     }
 
     /** Runs one seed. A failure names the command that repeats it. */
-    <T> T run(long seed, LongFunction<T> simulation) {
+    public <T> T run(long seed, LongFunction<T> simulation) {
         try {
             return simulation.apply(seed);
         } catch (RuntimeException | AssertionError e) {

@@ -1,6 +1,8 @@
 package io.leveret.node.broker.definitions;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** The definitions of the cluster as this node knows them. Any thread. */
 public interface Definitions {
@@ -9,6 +11,27 @@ public interface Definitions {
 
     /** The definitions that this node has applied. They may be older than those of other nodes. Never waits. */
     DefinitionsImage image();
+
+    /**
+     * The definitions of this node if they include every change that any node has acknowledged, and null if that is not certain.
+     * Routing must use these. Never waits. The defaults of this and the next two methods suit a single node.
+     */
+    default @Nullable DefinitionsImage currentImage() {
+        return image();
+    }
+
+    /** Completes when {@link #currentImage} is worth calling again. Fails with {@link DefinitionsUnavailableException}. */
+    default CompletionStage<?> whenCurrent() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /**
+     * Completes when no node can route with older definitions than this node has now. {@link #submit} includes this step; a
+     * declaration that changes nothing needs it too. Fails with {@link DefinitionsUnavailableException}.
+     */
+    default CompletionStage<?> whenPropagated() {
+        return CompletableFuture.completedFuture(null);
+    }
 
     /**
      * Proposes a change. The stage completes when the change is agreed and {@link #image} of this node contains its

@@ -7,6 +7,7 @@ import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.vhost.Confirms;
 import io.leveret.node.broker.vhost.Routed;
+import io.leveret.node.broker.vhost.StaleDefinitionsException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -48,8 +49,17 @@ final class Sender {
 
     /** Completes when every message has its answers. */
     CompletionStage<List<Sent>> send(List<Delivery> round) {
-        List<Way> ways =
-                round.stream().map(each -> destinations.of(each.message())).toList();
+        List<Way> ways;
+        try {
+            ways = round.stream().map(each -> destinations.of(each.message())).toList();
+        } catch (StaleDefinitionsException e) {
+            // A failure only means that the wait goes on.
+            return destinations
+                    .path()
+                    .whenCurrent()
+                    .handle((current, failure) -> round)
+                    .thenComposeAsync(this::send, confirms.executor());
+        }
         limited.clear();
         return all(ways.stream()
                         .flatMap(way -> way.queues().stream())

@@ -17,6 +17,7 @@ import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 import java.lang.ref.WeakReference;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -69,6 +70,9 @@ final class DeadLetterPublisher implements DeadLetterSink {
      */
     private final List<InFlight> unsure = new ArrayList<>();
 
+    /** Dead letters that wait for current definitions. Bounded like those in flight. */
+    private final ArrayDeque<InFlight> stalled = new ArrayDeque<>();
+
     private boolean isAsking;
     /** Weak, or each idle queue would keep definitions that were deleted since. */
     private WeakReference<DefinitionsImage> seen = new WeakReference<>(null);
@@ -111,6 +115,29 @@ final class DeadLetterPublisher implements DeadLetterSink {
     }
 
     private void send(InFlight deadLetter) {
+        stalled.add(deadLetter);
+        if (stalled.size() == 1) {
+            sendStalled();
+        }
+    }
+
+    /** Sends the waiting dead letters in order, for as long as this node may route. */
+    private void sendStalled() {
+        for (InFlight next = stalled.peek(); next != null && !isClosed; next = stalled.peek()) {
+            try {
+                route(next);
+            } catch (StaleDefinitionsException e) {
+                // A failure only means that the wait goes on.
+                services.definitions()
+                        .whenCurrent()
+                        .whenComplete((current, failure) -> executor.execute(this::sendStalled));
+                return;
+            }
+            stalled.poll();
+        }
+    }
+
+    private void route(InFlight deadLetter) {
         DeadLetterTarget to = target();
         VirtualHost vhost = services.vhosts().find(queue.vhost());
         if (to == null || vhost == null) {
@@ -151,8 +178,13 @@ final class DeadLetterPublisher implements DeadLetterSink {
                         return;
                     }
                     for (InFlight each : asked) {
-                        each.isSure = true;
-                        send(each);
+                        // A read that failed proves nothing, so it is repeated.
+                        each.isSure = failure == null;
+                        if (each.isSure) {
+                            send(each);
+                        } else {
+                            hold(each);
+                        }
                     }
                     if (!unsure.isEmpty() && !isAsking) {
                         ask(vhost);

@@ -35,6 +35,23 @@ final class DefinitionSubmitter {
                 .exceptionallyCompose(fault -> failed(asRefusal(fault)));
     }
 
+    /**
+     * Completes a declaration of something that this node already has. The client that created it may still be waiting for the
+     * other nodes, so this one must wait too.
+     */
+    CompletionStage<Void> unchanged() {
+        return withRefusal(definitions.whenPropagated());
+    }
+
+    static CompletionStage<Void> whenCurrent(Definitions definitions) {
+        return withRefusal(definitions.whenCurrent());
+    }
+
+    /** The same stage without its result, and with its failure translated by {@link #asRefusal}. */
+    static CompletionStage<Void> withRefusal(CompletionStage<?> stage) {
+        return stage.<Void>thenApply(result -> null).exceptionallyCompose(fault -> failed(asRefusal(fault)));
+    }
+
     static BrokerException refusal(Outcome.Refusal refusal) {
         return new BrokerException(kind(refusal.kind()), refusal.reason());
     }

@@ -49,9 +49,13 @@ final class ExchangeDeclarations {
         if (exchange.name().value().isEmpty()) {
             return refused(BrokerException.Kind.ACCESS_REFUSED, ON_DEFAULT);
         }
+        DefinitionsImage image = definitions.currentImage();
+        if (image == null) {
+            return DefinitionSubmitter.whenCurrent(definitions).thenCompose(current -> declare(asked, ifNew));
+        }
         Map<String, Object> arguments = exchange.arguments();
         String alternate = PolicyKeys.ALTERNATE_EXCHANGE;
-        ExchangeDefinition known = definitions.image().exchange(exchange.name());
+        ExchangeDefinition known = image.exchange(exchange.name());
         // If the exchange exists, the declaration is only compared with it.
         if (known == null && arguments.containsKey(alternate) && !(arguments.get(alternate) instanceof String)) {
             return refused(
@@ -70,7 +74,7 @@ final class ExchangeDeclarations {
             return refused(BrokerException.Kind.PRECONDITION_FAILED, fault.get());
         }
         if (exchange.equals(known)) {
-            return done();
+            return agreement.unchanged();
         }
         if (ifNew != null) {
             return compare(exchange, ifNew);
@@ -126,12 +130,16 @@ final class ExchangeDeclarations {
         if (name.value().isEmpty()) {
             return refused(BrokerException.Kind.ACCESS_REFUSED, ON_DEFAULT);
         }
-        if (definitions.image().exchange(name) != null) {
-            return done();
+        DefinitionsImage current = definitions.currentImage();
+        if (current == null) {
+            return DefinitionSubmitter.whenCurrent(definitions).thenCompose(nothing -> inspect(name));
+        }
+        if (current.exchange(name) != null) {
+            return agreement.unchanged();
         }
         return definitions
                 .upToDate()
-                .thenCompose(image -> image.exchange(name) != null ? done() : noExchange(name))
+                .thenCompose(image -> image.exchange(name) != null ? agreement.unchanged() : noExchange(name))
                 .exceptionallyCompose(fault -> DefinitionSubmitter.failed(DefinitionSubmitter.asRefusal(fault)));
     }
 
@@ -140,9 +148,12 @@ final class ExchangeDeclarations {
     }
 
     CompletionStage<Void> bind(BindingDefinition binding) {
-        DefinitionsImage image = definitions.image();
+        DefinitionsImage image = definitions.currentImage();
+        if (image == null) {
+            return DefinitionSubmitter.whenCurrent(definitions).thenCompose(current -> bind(binding));
+        }
         if (image.hasBinding(binding)) {
-            return done();
+            return agreement.unchanged();
         }
         ExchangeDefinition source = image.exchange(binding.source());
         Optional<String> fault = source == null

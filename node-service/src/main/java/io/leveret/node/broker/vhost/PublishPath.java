@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.leveret.model.ExchangeName;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.auth.UserRights;
+import io.leveret.node.broker.definitions.Definitions;
+import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.message.Expiration;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
@@ -13,6 +15,7 @@ import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.vhost.WayIn.Rule;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +69,8 @@ public final class PublishPath {
 
     /**
      * Checks a message and finds where it goes. Throws {@link io.leveret.node.broker.auth.AccessRefusedException} or
-     * {@link BrokerException}. After NOT_FOUND the caller may wait for {@link VirtualHost#upToDate} and try again.
+     * {@link BrokerException}. After NOT_FOUND the caller may wait for {@link VirtualHost#upToDate} and try again. It must do so
+     * with {@link #whenCurrent} after a {@link StaleDefinitionsException}.
      */
     public Routed admit(Message message) {
         endBatch();
@@ -78,6 +82,7 @@ public final class PublishPath {
     public Routed admit(Message message, QueueHandle queue) {
         endBatch();
         checkSize(message);
+        routingImage(); // the handle may belong to a queue that another node has replaced
         checkRights("", queue.name().value());
         checkProperties(message);
         return new Routed(message, List.of(queue));
@@ -90,8 +95,9 @@ public final class PublishPath {
      * @param isPlain the caller knows that the message has no user_id and no expiration, which saves decoding it
      */
     public Routed admitInBatch(Message message, boolean isPlain) {
+        DefinitionsImage image = routingImage();
         checkRights(message.exchange(), message.routingKey());
-        Routed routed = router.route(message, way.has(Rule.INTERNAL_EXCHANGES));
+        Routed routed = router.route(message, image, way.has(Rule.INTERNAL_EXCHANGES));
         if (!isPlain) {
             checkProperties(message);
         }
@@ -99,6 +105,20 @@ public final class PublishPath {
             routed = new Routed(routed.message(), routed.queues());
         }
         return way.has(Rule.STANDBY_COPY) ? router.withCopy(routed) : routed;
+    }
+
+    private DefinitionsImage routingImage() {
+        Definitions definitions = router.definitions();
+        DefinitionsImage image = way.has(Rule.LEASE) ? definitions.currentImage() : definitions.image();
+        if (image == null) {
+            throw new StaleDefinitionsException();
+        }
+        return image;
+    }
+
+    /** Completes when a message that was refused as stale should be admitted again. Fails with a {@link BrokerException}. */
+    public CompletionStage<?> whenCurrent() {
+        return DefinitionSubmitter.whenCurrent(router.definitions());
     }
 
     public boolean isInBatch() {

@@ -175,7 +175,7 @@ final class QueueDeclarations {
             QueueDefinition current, QueueDefinition asked, boolean isSameOwner) {
         String difference = Equivalence.difference(current, asked);
         if (isSameOwner && difference == null) {
-            return counted(current.name());
+            return propagated(counted(current.name()));
         }
         CompletionStage<DeclaredQueue> refusal = isSameOwner && difference != null
                 ? refused(Kind.PRECONDITION_FAILED, difference)
@@ -197,10 +197,14 @@ final class QueueDeclarations {
     }
 
     CompletionStage<DeclaredQueue> inspect(QueueName name, String owner) {
-        return open(name, owner)
-                .thenCompose(QueueHandle::counts)
+        return propagated(open(name, owner).thenCompose(QueueHandle::counts))
                 .thenApply(counts -> new DeclaredQueue(name, counts))
                 .exceptionallyCompose(fault -> failed(DefinitionSubmitter.asRefusal(fault)));
+    }
+
+    /** Delays the response for an existing queue until every node routes to it. */
+    private <T> CompletionStage<T> propagated(CompletionStage<T> response) {
+        return response.thenCompose(value -> agreement.unchanged().thenApply(done -> value));
     }
 
     private CompletionStage<DeclaredQueue> counted(QueueName name) {

@@ -4,6 +4,8 @@ import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
+import io.leveret.node.broker.definitions.Definitions;
+import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.exchange.Routing;
 import io.leveret.node.broker.exchange.RoutingKeys;
 import io.leveret.node.broker.message.CopyHeaders;
@@ -37,18 +39,21 @@ final class Router {
         this.copies = new QueueName(vhost, QueueKind.STANDBY_NAME);
     }
 
+    Definitions definitions() {
+        return services.definitions();
+    }
+
     /**
      * Finds the destinations of a message.
      *
      * @param isFromOutside whether internal exchanges refuse it
      */
-    Routed route(Message message, boolean isFromOutside) {
+    Routed route(Message message, DefinitionsImage image, boolean isFromOutside) {
         boolean hasCopies = CopyHeaders.mayBeIn(message.header());
         if (message.exchange().isEmpty()) {
             return hasCopies ? routeCopies(message, null) : toQueue(message);
         }
-        RouteCache.Entry entry =
-                routes.find(vhost, message.exchange(), services.definitions().image());
+        RouteCache.Entry entry = routes.find(vhost, message.exchange(), image);
         if (entry == null) {
             throw new BrokerException(
                     Kind.NOT_FOUND, "no exchange '" + message.exchange() + "' in vhost '" + vhost + "'");

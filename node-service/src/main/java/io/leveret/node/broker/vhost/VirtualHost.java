@@ -125,7 +125,7 @@ public final class VirtualHost {
 
     /** Completes when this node has applied everything that the cluster had agreed on before this call. */
     public CompletionStage<Void> upToDate() {
-        return services.definitions().upToDate().thenApply(image -> null);
+        return DefinitionSubmitter.withRefusal(services.definitions().upToDate());
     }
 
     /** Generates a unique name. For the prefix {@code amq.gen} it is {@code amq.gen-} and 22 characters. */

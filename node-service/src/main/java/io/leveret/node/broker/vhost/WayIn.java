@@ -2,6 +2,7 @@ package io.leveret.node.broker.vhost;
 
 import static io.leveret.node.broker.vhost.WayIn.Rule.ALARMS;
 import static io.leveret.node.broker.vhost.WayIn.Rule.INTERNAL_EXCHANGES;
+import static io.leveret.node.broker.vhost.WayIn.Rule.LEASE;
 import static io.leveret.node.broker.vhost.WayIn.Rule.REPLIES;
 import static io.leveret.node.broker.vhost.WayIn.Rule.RIGHTS;
 import static io.leveret.node.broker.vhost.WayIn.Rule.STANDBY_COPY;
@@ -18,22 +19,24 @@ public enum WayIn {
     /** RabbitMQ lets it pass an alarm, so that a script can fill the disk. */
     HTTP(Rule.values()),
     /** A shovel or federation link. A broker has accepted its messages before, and a remote source limits their size. */
-    BRIDGE(RIGHTS, ALARMS, INTERNAL_EXCHANGES, STANDBY_COPY, REPLIES, TRACING, STATISTICS),
+    BRIDGE(LEASE, RIGHTS, ALARMS, INTERNAL_EXCHANGES, STANDBY_COPY, REPLIES, TRACING, STATISTICS),
     /** A shovel from another cluster's queue of copies. Two clusters must not copy a message to and fro. */
-    STANDBY(RIGHTS, ALARMS, INTERNAL_EXCHANGES, REPLIES, TRACING, STATISTICS),
+    STANDBY(LEASE, RIGHTS, ALARMS, INTERNAL_EXCHANGES, REPLIES, TRACING, STATISTICS),
     /** A migrating or federated queue. Its messages keep their exchange and routing key, and pass no exchange here. */
-    QUEUE_LINK(RIGHTS, ALARMS, TRACING),
+    QUEUE_LINK(LEASE, RIGHTS, ALARMS, TRACING),
     /** The messages are in the vhost already. The author's permissions are checked for each round. */
-    MOVE(ALARMS),
+    MOVE(LEASE, ALARMS),
     /** Only the operator restores, and a backup returns as it was. */
     RESTORE(ALARMS),
     /** Nobody could be told of a refusal. During an alarm, expiry must go on freeing memory. */
-    DEAD_LETTER,
+    DEAD_LETTER(LEASE),
     /** A trace or an event, which may report the alarm itself. */
     NOTICE;
 
     /** The rules of publishing. */
     public enum Rule {
+        /** Routing waits while this node's definitions may be stale. */
+        LEASE,
         /** The user may write to the exchange with this routing key, and the vhost is not passive. */
         RIGHTS,
         /** The body is within {@code max_message_size}. */

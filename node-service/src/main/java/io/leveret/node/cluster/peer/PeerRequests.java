@@ -36,6 +36,7 @@ public final class PeerRequests implements PeerService, PeerListener {
 
     private final PeerTransport transport;
     private final PeerServiceId service;
+    private final PeerClass sendClass;
     private final SerialExecutor executor;
     private final Handler handler;
     private final Map<Long, Pending> pending = new HashMap<>();
@@ -44,15 +45,31 @@ public final class PeerRequests implements PeerService, PeerListener {
     /** Makes the object and registers it with the transport. */
     public static PeerRequests register(
             PeerTransport transport, PeerServiceId service, SerialExecutor executor, Handler handler) {
-        PeerRequests requests = new PeerRequests(transport, service, executor, handler);
+        return register(transport, service, PeerClass.CLIENT, executor, handler);
+    }
+
+    /** Registers a service whose frames use the given class of traffic. */
+    public static PeerRequests register(
+            PeerTransport transport,
+            PeerServiceId service,
+            PeerClass sendClass,
+            SerialExecutor executor,
+            Handler handler) {
+        PeerRequests requests = new PeerRequests(transport, service, sendClass, executor, handler);
         transport.register(service, requests);
         transport.listen(requests);
         return requests;
     }
 
-    private PeerRequests(PeerTransport transport, PeerServiceId service, SerialExecutor executor, Handler handler) {
+    private PeerRequests(
+            PeerTransport transport,
+            PeerServiceId service,
+            PeerClass sendClass,
+            SerialExecutor executor,
+            Handler handler) {
         this.transport = transport;
         this.service = service;
+        this.sendClass = sendClass;
         this.executor = executor;
         this.handler = handler;
     }
@@ -133,6 +150,6 @@ public final class PeerRequests implements PeerService, PeerListener {
     private void send(PeerLink link, byte kind, long number, ByteBuffer payload) {
         ByteBuffer header =
                 ByteBuffer.allocate(HEADER_BYTES).put(kind).putLong(number).flip();
-        link.outbox(executor).send(PeerClass.CLIENT, service, header, payload);
+        link.outbox(executor).send(sendClass, service, header, payload);
     }
 }

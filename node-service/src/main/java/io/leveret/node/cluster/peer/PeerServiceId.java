@@ -30,7 +30,9 @@ public enum PeerServiceId {
     /** Asks how far a node's data folder has come, and whether its metadata is the same. */
     PROGRESS(13),
     /** The calls of a replication link, for the queues that a node leads. */
-    COPIES(14);
+    COPIES(14),
+    /** Renews and releases routing leases. Needs the feature flag routing_lease. */
+    ROUTING_LEASE(15);
 
     private final int number;
 

@@ -59,7 +59,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     /** Hears of changes of the image, on the applying thread. */
     interface Applier {
         /** @return answers the proposer; it runs when the whole entry is applied */
-        Runnable applied(OpId op, Outcome outcome, ClusterDelta delta, ClusterImage image);
+        Runnable applied(LogPoint entry, OpId op, Outcome outcome, ClusterDelta delta, ClusterImage image);
 
         /** All commands of this entry are applied. */
         void reached(LogPoint entry);
@@ -247,7 +247,7 @@ final class MetadataStateMachine extends BaseStateMachine {
                         at,
                         applied.fault());
             }
-            answers.add(applier.applied(each.op(), applied.outcome(), applied.delta(), applied.image()));
+            answers.add(applier.applied(point(at), each.op(), applied.outcome(), applied.delta(), applied.image()));
         }
         updateLastAppliedTermIndex(at);
         applier.reached(point(at));

@@ -37,7 +37,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +66,8 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     /** Written by the applying thread. */
     private volatile ClusterImage image = ClusterImage.EMPTY;
 
+    private volatile LogPoint definitionsVersion = new LogPoint(0, 0, -1);
+
     private final List<MetadataListener> earlyListeners = new CopyOnWriteArrayList<>();
     private final List<MetadataListener> listeners = new CopyOnWriteArrayList<>();
 
@@ -85,8 +86,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     private final ElectionWatch elections;
     private final List<Runnable> electionListeners = new CopyOnWriteArrayList<>();
     private final AtomicBoolean isElected = new AtomicBoolean();
-    private volatile Supplier<? extends CompletionStage<?>> knownEverywhere =
-            () -> CompletableFuture.completedFuture(Outcome.UPDATED);
+    private volatile MetadataPropagation propagation = new MetadataPropagation.Local(this::cluster);
     private volatile Consumer<AuthoredChange> ownChanges = change -> {};
     private volatile boolean isClosing;
 
@@ -275,11 +275,14 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
      */
     private final class Applying implements MetadataStateMachine.Applier {
         @Override
-        public Runnable applied(OpId op, Outcome outcome, ClusterDelta delta, ClusterImage next) {
+        public Runnable applied(LogPoint entry, OpId op, Outcome outcome, ClusterDelta delta, ClusterImage next) {
             DefinitionsImage before = image.definitions();
             ClusterNode own = image.node(settings.node());
             if (own != null && own.boot() == identity.boot() && !next.isMember(own.name())) {
                 removal.forgottenItself();
+            }
+            if (!before.equals(next.definitions()) || image.generation() != next.generation()) {
+                definitionsVersion = entry;
             }
             boolean hasChanged =
                     !delta.equals(ClusterDelta.NONE) || !image.addresses().equals(next.addresses());
@@ -314,6 +317,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
 
         @Override
         public void reloaded(LogPoint at, ClusterImage next) {
+            definitionsVersion = at;
             show(ClusterDelta.RELOAD, next);
             commits.applied(at);
             // The first image is loaded while this store is constructed.
@@ -347,7 +351,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         return image.definitions();
     }
 
-    /** A barrier makes the Raft leader tell all followers of a commit. Of definitions they hear by {@link #answerWhen}. */
+    /** A barrier makes the Raft leader tell all followers of a commit. Of definitions they hear by {@link #whenPropagated}. */
     private void catchUp(ClusterCommand command, LogPoint point) {
         reach(point);
         if (!(command instanceof ClusterCommand.Define || command instanceof ClusterCommand.Declare)) {
@@ -360,6 +364,16 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         return commits.applied();
     }
 
+    /** The last entry that changed the definitions. It is updated before the change becomes visible. Any thread. */
+    public LogPoint definitionsVersion() {
+        return definitionsVersion;
+    }
+
+    /** Whether this process has caught up with a majority since it started. Any thread. */
+    public boolean hasCaughtUp() {
+        return started.isDone() && !started.isCompletedExceptionally();
+    }
+
     /** Completes when this node has applied an entry that another node has applied; fails without a majority. Any thread. */
     public CompletionStage<?> reach(LogPoint point) {
         return commits.reach(point, clock.nanoTime());
@@ -369,7 +383,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     public CompletionStage<Outcome> propose(ClusterCommand command) {
         CompletionStage<Outcome> answer = propose(command, BY_ITSELF);
         if (command.holdsUpConfirms()) {
-            answer.thenCompose(outcome -> knownEverywhere.get().thenApply(done -> outcome));
+            answer.thenRun(() -> propagation.announce(applied()));
         }
         return answer;
     }
@@ -380,15 +394,25 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         return answer;
     }
 
-    /**
-     * Delays the answers to changes of definitions until the other nodes know them. Called once. It is no argument of
-     * the constructor, because it asks this store, too.
-     *
-     * @param everywhere completes when the other nodes have applied everything that was agreed before the call; never
-     *     fails
-     */
-    public void answerWhen(Supplier<? extends CompletionStage<?>> everywhere) {
-        knownEverywhere = everywhere;
+    /** Called once, before {@link #start}. It is not an argument of the constructor, because it depends on this store. */
+    public void propagateWith(MetadataPropagation linked) {
+        propagation = linked;
+    }
+
+    @Override
+    public @Nullable DefinitionsImage currentImage() {
+        ClusterImage current = propagation.currentImage();
+        return current == null ? null : current.definitions();
+    }
+
+    @Override
+    public CompletionStage<?> whenCurrent() {
+        return propagation.whenCurrent();
+    }
+
+    @Override
+    public CompletionStage<?> whenPropagated() {
+        return propagation.whenPropagated();
     }
 
     /**
@@ -410,7 +434,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         return placing.submit(change, author)
                 .thenCompose(outcome -> outcome.isRefused()
                         ? CompletableFuture.completedFuture(outcome)
-                        : knownEverywhere.get().thenApply(done -> outcome));
+                        : whenPropagated().thenApply(done -> outcome));
     }
 
     @Override

@@ -18,6 +18,7 @@ import io.leveret.node.broker.vhost.Firehose;
 import io.leveret.node.broker.vhost.PublishPath;
 import io.leveret.node.broker.vhost.QueueDeclaration;
 import io.leveret.node.broker.vhost.Routed;
+import io.leveret.node.broker.vhost.StaleDefinitionsException;
 import io.leveret.node.broker.vhost.VirtualHost;
 import io.leveret.node.broker.vhost.WayIn;
 import io.leveret.node.control.http.Answer;
@@ -122,6 +123,9 @@ public final class MessageResource {
     private static Routed admit(VirtualHost vhost, PublishPath path, Message message, boolean isUpToDate) {
         try {
             return path.admit(message);
+        } catch (StaleDefinitionsException e) {
+            Await.result(path.whenCurrent());
+            return admit(vhost, path, message, isUpToDate);
         } catch (BrokerException e) {
             if (e.kind() != BrokerException.Kind.NOT_FOUND) {
                 throw asTold(e);

@@ -18,6 +18,33 @@ public final class InMemoryDefinitions implements Definitions {
     private volatile boolean isUnavailable;
     private final List<Runnable> slow = new ArrayList<>();
     private boolean isSlow;
+    private volatile CompletableFuture<?> lease = CompletableFuture.completedFuture(null);
+    private volatile CompletableFuture<?> propagation = lease;
+
+    /** This node has no routing lease until the future completes. */
+    public void setLease(CompletableFuture<?> renewed) {
+        lease = renewed;
+    }
+
+    /** Other nodes may lack this node's definitions until the future completes. */
+    public void setPropagation(CompletableFuture<?> propagated) {
+        propagation = propagated;
+    }
+
+    @Override
+    public DefinitionsImage currentImage() {
+        return lease.isDone() ? applied : null;
+    }
+
+    @Override
+    public CompletionStage<?> whenCurrent() {
+        return lease;
+    }
+
+    @Override
+    public CompletionStage<?> whenPropagated() {
+        return propagation;
+    }
 
     /** While behind, this node sees new changes only when it asks for them. */
     public void setBehind(boolean behind) {

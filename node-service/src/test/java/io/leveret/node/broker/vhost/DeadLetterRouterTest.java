@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -127,6 +128,39 @@ class DeadLetterRouterTest {
         declare("keyed", Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "s"));
         die(sink("keyed"), stored, Reason.EXPIRED);
         assertThat(queues.get(QueueName.of("/", "target")).messages).hasSize(1);
+    }
+
+    @Test
+    void deadLettersWaitInOrderForTheLeaseAndThenFindANewQueue() {
+        declare("s", Map.of("x-dead-letter-exchange", ""));
+        CompletableFuture<Void> lease = new CompletableFuture<>();
+        definitions.setLease(lease);
+        DeadLetterSink sink = sink("s");
+        die(sink, message("new", Map.of("n", 1), null), Reason.REJECTED);
+        die(sink, message("new", Map.of("n", 2), null), Reason.REJECTED);
+        assertThat(committed).isEmpty();
+
+        declare("new", Map.of());
+        lease.complete(null);
+
+        assertThat(queues.get(QueueName.of("/", "new")).messages)
+                .map(each -> MessageProperties.of(each).headers().get("n"))
+                .containsExactly(1, 2);
+    }
+
+    @Test
+    void anUnroutableDeadLetterIsKeptIfTheMajorityCannotBeAsked() {
+        declare("s", Map.of("x-dead-letter-exchange", ""));
+        definitions.setBehind(true);
+        declare("new", Map.of());
+        definitions.setUnavailable(true);
+        die(sink("s"), message("new", Map.of(), null), Reason.REJECTED);
+        assertThat(committed).isEmpty();
+
+        definitions.setUnavailable(false);
+        timers.remove(0).run();
+
+        assertThat(queues.get(QueueName.of("/", "new")).messages).hasSize(1);
     }
 
     @Test

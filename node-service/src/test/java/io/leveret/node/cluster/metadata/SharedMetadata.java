@@ -77,6 +77,7 @@ public final class SharedMetadata {
         private final ExecutorService applying;
         private final ChangeProposals changes;
         private volatile ClusterImage applied;
+        private volatile CompletableFuture<Boolean> lease = CompletableFuture.completedFuture(true);
         private volatile boolean isCutOff;
         private volatile boolean isClosed;
 
@@ -105,6 +106,23 @@ public final class SharedMetadata {
         /** Delays all further changes on this node until the stage completes. */
         public void hearNothingUntil(CompletionStage<?> then) {
             applying.execute(() -> then.toCompletableFuture().join());
+        }
+
+        /** This node has no routing lease until somebody waits for it, which completes the returned future. */
+        public CompletableFuture<?> expireLease() {
+            lease = new CompletableFuture<>();
+            return lease;
+        }
+
+        @Override
+        public @Nullable DefinitionsImage currentImage() {
+            return lease.isDone() ? image() : null;
+        }
+
+        @Override
+        public CompletionStage<?> whenCurrent() {
+            lease.complete(true);
+            return lease;
         }
 
         /** From now on this node gets no changes, until {@link #catchUp}. */

@@ -1,0 +1,10 @@
+package io.leveret.node.broker.vhost;
+
+/** This node must not route now, because its definitions may be stale. Retry after {@link PublishPath#whenCurrent}. */
+public final class StaleDefinitionsException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    StaleDefinitionsException() {
+        super("the definitions of this node may be stale", null, false, false);
+    }
+}

@@ -1,0 +1,116 @@
+package io.leveret.node.cluster.lease;
+
+import io.leveret.model.NodeName;
+import io.leveret.node.broker.message.RecordReader;
+import io.leveret.node.broker.message.RecordWriter;
+import io.leveret.node.cluster.metadata.LogPoint;
+import io.leveret.node.runtime.NodeClock;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Handles the requests of a {@link RoutingLease} and of a {@link MetadataBarrier}.
+ *
+ * <p>A grant is recorded before the definitions version is read, and a barrier reads the grants after its change is applied. So
+ * each grant either includes the change or is reported to the barrier. Thread-safe. Bound: one entry per peer.
+ */
+final class LeaseGrantor {
+    static final byte RENEW = 0;
+    static final byte RELEASE = 1;
+
+    /** How long a lease is valid, and so the longest time for which a silent node delays declarations. */
+    static final long LEASE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** How long a grant is honoured. The margin covers a holder whose clock runs slower than this node's. */
+    static final long GRANT_NANOS = LEASE_NANOS + LEASE_NANOS / 20;
+
+    private final LeaseContext context;
+    private final NodeClock clock;
+    private final long inheritedExpiry;
+    private final Map<NodeName, Long> expiries = new ConcurrentHashMap<>();
+
+    /** The response to a renewal. The holder must apply {@code version} before it uses the lease. */
+    record Grant(int votersHash, LogPoint version) {
+        static Grant decode(ByteBuffer in) {
+            return new Grant(in.getInt(), LogPoint.read(in));
+        }
+
+        ByteBuffer encode() {
+            ByteBuffer point = version.bytes();
+            return ByteBuffer.allocate(Integer.BYTES + point.remaining())
+                    .putInt(votersHash)
+                    .put(point)
+                    .flip();
+        }
+    }
+
+    /**
+     * The response to a barrier: the change is applied, and these grants may predate it.
+     *
+     * @param inheritedNanos how long the unrecorded grants of this node's previous process may last
+     * @param remainingNanos for each node that has ever requested a lease, how long its last grant lasts
+     */
+    record Ack(int votersHash, long inheritedNanos, Map<NodeName, Long> remainingNanos) {
+        static Ack decode(ByteBuffer bytes) {
+            byte[] copy = new byte[bytes.remaining()];
+            bytes.get(copy);
+            RecordReader in = new RecordReader(copy);
+            int votersHash = in.getFixedInt();
+            long inherited = in.getVar();
+            Map<NodeName, Long> remaining = new HashMap<>();
+            in.getList(from -> Map.entry(new NodeName(from.getText()), from.getVar()))
+                    .forEach(each -> remaining.put(each.getKey(), each.getValue()));
+            return new Ack(votersHash, inherited, remaining);
+        }
+
+        ByteBuffer encode() {
+            RecordWriter out = new RecordWriter();
+            out.putFixedInt(votersHash);
+            out.putVar(inheritedNanos);
+            out.putList(remainingNanos.entrySet(), (to, each) -> {
+                to.putText(each.getKey().value());
+                to.putVar(each.getValue());
+            });
+            return ByteBuffer.wrap(out.toByteArray());
+        }
+    }
+
+    LeaseGrantor(LeaseContext context, NodeClock clock) {
+        this.context = context;
+        this.clock = clock;
+        this.inheritedExpiry = clock.nanoTime() + GRANT_NANOS;
+    }
+
+    /** Identifies a Raft configuration. Quorums intersect only if all their members count the same voters. */
+    static int hash(Set<NodeName> voters) {
+        return voters.stream().map(NodeName::value).sorted().toList().hashCode();
+    }
+
+    CompletionStage<ByteBuffer> onLeaseRequest(NodeName holder, ByteBuffer request) {
+        if (request.get() == RELEASE) {
+            expiries.put(holder, clock.nanoTime());
+            return CompletableFuture.completedFuture(ByteBuffer.allocate(0));
+        }
+        if (!context.hasCaughtUp()) {
+            return CompletableFuture.failedFuture(new IllegalStateException("this node is still starting"));
+        }
+        expiries.put(holder, clock.nanoTime() + GRANT_NANOS);
+        return CompletableFuture.completedFuture(
+                new Grant(hash(context.voters()), context.definitionsVersion()).encode());
+    }
+
+    CompletionStage<ByteBuffer> onBarrierRequest(ByteBuffer request) {
+        return context.reach(LogPoint.read(request)).thenApply(applied -> {
+            long now = clock.nanoTime();
+            Map<NodeName, Long> remaining = new HashMap<>();
+            expiries.forEach((holder, expiry) -> remaining.put(holder, Math.max(0, expiry - now)));
+            return new Ack(hash(context.voters()), Math.max(0, inheritedExpiry - now), remaining).encode();
+        });
+    }
+}

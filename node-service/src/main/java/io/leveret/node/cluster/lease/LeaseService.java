@@ -1,0 +1,174 @@
+package io.leveret.node.cluster.lease;
+
+import io.leveret.model.NodeName;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.cluster.metadata.LogPoint;
+import io.leveret.node.cluster.metadata.TransientExchangeRestorer;
+import io.leveret.node.cluster.peer.PeerAnswer;
+import io.leveret.node.cluster.peer.PeerClass;
+import io.leveret.node.cluster.peer.PeerRequests;
+import io.leveret.node.cluster.peer.PeerServiceId;
+import io.leveret.node.cluster.peer.PeerTransport;
+import io.leveret.node.cluster.placement.Liveness;
+import io.leveret.node.cluster.raft.MetadataPropagation;
+import io.leveret.node.cluster.raft.RatisMetadataStore;
+import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.SerialExecutor;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the lease protocol on this node's metadata store and links. Thread-safe. */
+public final class LeaseService implements MetadataPropagation {
+    private final RatisMetadataStore store;
+    private final Liveness liveness;
+    private final TransientExchangeRestorer restorer;
+    private final Supplier<? extends CompletionStage<?>> durability;
+    private final PeerRequests leaseRequests;
+    private final PeerRequests barrierRequests;
+    private final RoutingLease lease;
+    private final MetadataBarrier barrier;
+
+    /**
+     * The components that the service is built on.
+     *
+     * @param durability completes when a standby that takes over this node's data directory is certain to find its changes
+     */
+    public record Dependencies(
+            RatisMetadataStore store,
+            PeerTransport transport,
+            Liveness liveness,
+            TransientExchangeRestorer restorer,
+            Supplier<? extends CompletionStage<?>> durability,
+            SerialExecutor executor,
+            NodeClock clock) {}
+
+    /**
+     * Registers with the transport, which must not have started.
+     *
+     * @param maxWait how long a publish waits for the lease
+     */
+    public LeaseService(Dependencies dependencies, Duration maxWait) {
+        store = dependencies.store();
+        liveness = dependencies.liveness();
+        restorer = dependencies.restorer();
+        durability = dependencies.durability();
+        SerialExecutor executor = dependencies.executor();
+        LeaseContext context = new StoreContext();
+        LeaseGrantor grantor = new LeaseGrantor(context, dependencies.clock());
+        lease = new RoutingLease(context, executor, dependencies.clock(), maxWait.toNanos());
+        barrier = new MetadataBarrier(context, grantor, executor, dependencies.clock());
+        // A backlog of client traffic must not make the lease expire.
+        leaseRequests = PeerRequests.register(
+                dependencies.transport(),
+                PeerServiceId.ROUTING_LEASE,
+                PeerClass.LIVE,
+                executor,
+                grantor::onLeaseRequest);
+        barrierRequests = PeerRequests.register(
+                dependencies.transport(),
+                PeerServiceId.METADATA_APPLIED,
+                executor,
+                (peer, request) -> grantor.onBarrierRequest(request));
+    }
+
+    /** Begins to renew the lease. The store must have caught up with a majority. */
+    public void start() {
+        lease.start();
+    }
+
+    /** Stops routing permanently, and tells the other nodes. Never fails. */
+    public CompletionStage<?> release() {
+        return lease.release();
+    }
+
+    @Override
+    public @Nullable ClusterImage currentImage() {
+        if (!lease.isValid()) {
+            return null;
+        }
+        ClusterImage image = store.cluster();
+        return restorer.isComplete(image) ? image : null;
+    }
+
+    @Override
+    public CompletionStage<?> whenCurrent() {
+        return lease.whenValid().thenCompose(valid -> restorer.whenComplete());
+    }
+
+    @Override
+    public CompletionStage<?> whenPropagated() {
+        return barrier.whenPropagated()
+                .thenCompose(propagated -> durability.get().thenApply(kept -> null));
+    }
+
+    @Override
+    public void announce(LogPoint entry) {
+        barrier.announce(entry);
+    }
+
+    private final class StoreContext implements LeaseContext {
+        @Override
+        public NodeName localNode() {
+            return store.localNode();
+        }
+
+        @Override
+        public Set<NodeName> voters() {
+            return store.voters();
+        }
+
+        @Override
+        public Map<NodeName, PeerState> brokers() {
+            Map<NodeName, PeerState> brokers = new HashMap<>();
+            for (ClusterNode node : store.cluster().nodes().values()) {
+                if (!node.isWitness() && !node.name().equals(localNode())) {
+                    brokers.put(node.name(), state(node));
+                }
+            }
+            return brokers;
+        }
+
+        private PeerState state(ClusterNode node) {
+            if (liveness.hasEnded(node.name(), node.boot())) {
+                return PeerState.EXITED;
+            }
+            return node.isLive() ? PeerState.LIVE : PeerState.DOWN;
+        }
+
+        @Override
+        public boolean isLeaseEnabled() {
+            return new FeatureFlags(store.cluster()).isEnabled(Feature.ROUTING_LEASE);
+        }
+
+        @Override
+        public boolean hasCaughtUp() {
+            return store.hasCaughtUp();
+        }
+
+        @Override
+        public LogPoint definitionsVersion() {
+            return store.definitionsVersion();
+        }
+
+        @Override
+        public CompletionStage<?> reach(LogPoint point) {
+            return store.reach(point);
+        }
+
+        @Override
+        public CompletionStage<PeerAnswer> send(
+                NodeName peer, PeerServiceId service, ByteBuffer request, long timeoutNanos) {
+            PeerRequests requests = service == PeerServiceId.ROUTING_LEASE ? leaseRequests : barrierRequests;
+            return requests.ask(peer, request, timeoutNanos);
+        }
+    }
+}

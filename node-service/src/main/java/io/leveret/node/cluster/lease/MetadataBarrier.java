@@ -1,0 +1,191 @@
+package io.leveret.node.cluster.lease;
+
+import io.leveret.model.Majority;
+import io.leveret.model.NodeName;
+import io.leveret.node.broker.definitions.DefinitionsUnavailableException;
+import io.leveret.node.cluster.lease.LeaseContext.PeerState;
+import io.leveret.node.cluster.lease.LeaseGrantor.Ack;
+import io.leveret.node.cluster.metadata.LogPoint;
+import io.leveret.node.cluster.peer.PeerAnswer;
+import io.leveret.node.cluster.peer.PeerServiceId;
+import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.SerialExecutor;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Waits until no node can route without this node's definitions. Each other broker must have applied them, have exited, or have
+ * lost its {@link RoutingLease}. Otherwise a publish through that node could miss a new binding, and be dropped and confirmed.
+ *
+ * <p>One round of requests at a time serves all callers that it covers. Thread-safe. Bound: one entry per caller.
+ */
+final class MetadataBarrier {
+    /** Longer than the default tick time, which a node without leases needs to be recorded as down. */
+    static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
+
+    private final LeaseContext context;
+    private final LeaseGrantor grantor;
+    private final SerialExecutor executor;
+    private final NodeClock clock;
+
+    /** The last definitions version that has passed the barrier. */
+    private volatile @Nullable LogPoint propagated;
+
+    private @Nullable Round running;
+    private List<CompletableFuture<@Nullable Void>> queued = new ArrayList<>();
+
+    MetadataBarrier(LeaseContext context, LeaseGrantor grantor, SerialExecutor executor, NodeClock clock) {
+        this.context = context;
+        this.grantor = grantor;
+        this.executor = executor;
+        this.clock = clock;
+    }
+
+    /** Fails with {@link DefinitionsUnavailableException} if a node may still route with older definitions after the timeout. */
+    CompletionStage<@Nullable Void> whenPropagated() {
+        LogPoint version = context.definitionsVersion();
+        if (version.equals(propagated)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<@Nullable Void> caller = new CompletableFuture<>();
+        executor.run(() -> {
+            Round round = running;
+            if (round != null && round.version.equals(version)) {
+                round.callers.add(caller);
+            } else {
+                queued.add(caller);
+                startRound();
+            }
+        });
+        return caller;
+    }
+
+    /** Tells the live brokers that an entry is committed, which is faster than Raft's next heartbeat. Waits for nothing. */
+    void announce(LogPoint entry) {
+        context.brokers().forEach((node, state) -> {
+            if (state == PeerState.LIVE) {
+                context.send(node, PeerServiceId.METADATA_APPLIED, entry.bytes(), TIMEOUT_NANOS);
+            }
+        });
+    }
+
+    private void startRound() {
+        if (running != null || queued.isEmpty()) {
+            return;
+        }
+        Round round = new Round(context.definitionsVersion(), queued);
+        running = round;
+        queued = new ArrayList<>();
+        round.start(TIMEOUT_NANOS).thenAccept(isPassed -> {
+            running = null;
+            if (isPassed) {
+                propagated = round.version;
+                round.callers.forEach(caller -> caller.complete(null));
+            } else {
+                DefinitionsUnavailableException failure =
+                        new DefinitionsUnavailableException("timed out waiting for " + round.unfencedBrokers()
+                                + " to apply the definitions; check for a network partition, and try again");
+                round.callers.forEach(caller -> caller.completeExceptionally(failure));
+            }
+            startRound();
+        });
+    }
+
+    private record TimedAck(Ack ack, long receivedAt) {}
+
+    private final class Round extends PeerPoll {
+        final LogPoint version;
+        final List<CompletableFuture<@Nullable Void>> callers;
+        private final Map<NodeName, TimedAck> acks = new HashMap<>();
+
+        Round(LogPoint version, List<CompletableFuture<@Nullable Void>> callers) {
+            super(executor);
+            this.version = version;
+            this.callers = callers;
+        }
+
+        @Override
+        Collection<NodeName> missing() {
+            Set<NodeName> voters = context.voters();
+            Set<NodeName> missing = new TreeSet<>(voters);
+            missing.addAll(context.brokers().keySet());
+            missing.removeAll(usableAcks(voters).keySet());
+            return missing;
+        }
+
+        @Override
+        CompletionStage<PeerAnswer> send(NodeName node) {
+            if (!node.equals(context.localNode())) {
+                return context.send(node, PeerServiceId.METADATA_APPLIED, version.bytes(), TIMEOUT_NANOS);
+            }
+            CompletableFuture<PeerAnswer> local = new CompletableFuture<>();
+            grantor.onBarrierRequest(version.bytes())
+                    .whenComplete((ack, failure) -> executor.run(() ->
+                            local.complete(failure == null ? new PeerAnswer.Answered(ack) : new PeerAnswer.NotSent())));
+            return local;
+        }
+
+        @Override
+        void onResponse(NodeName node, ByteBuffer response) {
+            // Releases before 1.2.0 grant no leases, and respond without a payload.
+            Ack ack = response.hasRemaining()
+                    ? Ack.decode(response)
+                    : new Ack(LeaseGrantor.hash(context.voters()), 0, Map.of());
+            acks.put(node, new TimedAck(ack, clock.nanoTime()));
+        }
+
+        @Override
+        boolean isSatisfied() {
+            return unfencedBrokers().isEmpty();
+        }
+
+        /** The brokers that may still route with older definitions. */
+        List<NodeName> unfencedBrokers() {
+            List<NodeName> unfenced = new ArrayList<>();
+            context.brokers().forEach((node, state) -> {
+                if (!acks.containsKey(node) && state != PeerState.EXITED && !hasLostLease(node, state)) {
+                    unfenced.add(node);
+                }
+            });
+            return unfenced;
+        }
+
+        /** Every lease has a grantor in the majority that acknowledged, and that grantor's later grants include the change. */
+        private boolean hasLostLease(NodeName node, PeerState state) {
+            Set<NodeName> voters = context.voters();
+            Map<NodeName, TimedAck> quorum = usableAcks(voters);
+            quorum.keySet().retainAll(voters);
+            if (quorum.size() < Majority.of(voters.size())) {
+                return false;
+            }
+            long now = clock.nanoTime();
+            boolean usesLeases = false;
+            for (TimedAck each : quorum.values()) {
+                Long remaining = each.ack().remainingNanos().get(node);
+                usesLeases |= remaining != null;
+                if (now - each.receivedAt() < (remaining == null ? each.ack().inheritedNanos() : remaining)) {
+                    return false;
+                }
+            }
+            // A node that has never requested a lease may not know that it needs one.
+            return usesLeases || state == PeerState.DOWN;
+        }
+
+        private Map<NodeName, TimedAck> usableAcks(Set<NodeName> voters) {
+            int votersHash = LeaseGrantor.hash(voters);
+            Map<NodeName, TimedAck> usable = new HashMap<>(acks);
+            usable.values().removeIf(each -> each.ack().votersHash() != votersHash);
+            return usable;
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package io.leveret.node.cluster.lease;
+
+import io.leveret.model.NodeName;
+import io.leveret.node.cluster.peer.PeerAnswer;
+import io.leveret.node.runtime.Cancellable;
+import io.leveret.node.runtime.SerialExecutor;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Sends one request to several nodes, and retries until their responses suffice or the time is up. Owned by one executor. Bound:
+ * one request in flight per node.
+ */
+abstract class PeerPoll {
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final SerialExecutor executor;
+    private final Set<NodeName> inFlight = new HashSet<>();
+    private final CompletableFuture<Boolean> result = new CompletableFuture<>();
+    private Cancellable retry = () -> {};
+
+    PeerPoll(SerialExecutor executor) {
+        this.executor = executor;
+    }
+
+    /** The nodes from which a usable response is still missing. */
+    abstract Collection<NodeName> missing();
+
+    /** Sends the request. The stage never fails, and completes on the executor. */
+    abstract CompletionStage<PeerAnswer> send(NodeName node);
+
+    abstract void onResponse(NodeName node, ByteBuffer response);
+
+    /** Checked after each response and before each retry. */
+    abstract boolean isSatisfied();
+
+    /** Completes on the executor: with true once the responses suffice, or with false after the timeout. */
+    final CompletionStage<Boolean> start(long timeoutNanos) {
+        Cancellable timeout = executor.schedule(() -> result.complete(false), timeoutNanos);
+        CompletionStage<Boolean> finished = result.thenApply(isSatisfied -> {
+            timeout.cancel();
+            retry.cancel();
+            return isSatisfied;
+        });
+        sendMissing();
+        return finished;
+    }
+
+    private void sendMissing() {
+        if (checkDone()) {
+            return;
+        }
+        retry = executor.schedule(this::sendMissing, RETRY_NANOS);
+        for (NodeName node : missing()) {
+            if (!result.isDone() && inFlight.add(node)) {
+                send(node).thenAccept(answer -> onCompleted(node, answer));
+            }
+        }
+    }
+
+    private void onCompleted(NodeName node, PeerAnswer answer) {
+        inFlight.remove(node);
+        if (!result.isDone() && answer instanceof PeerAnswer.Answered response) {
+            onResponse(node, response.payload());
+            checkDone();
+        }
+    }
+
+    private boolean checkDone() {
+        if (!result.isDone() && isSatisfied()) {
+            result.complete(true);
+        }
+        return result.isDone();
+    }
+}

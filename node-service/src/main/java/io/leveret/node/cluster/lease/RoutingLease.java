@@ -1,0 +1,214 @@
+package io.leveret.node.cluster.lease;
+
+import static io.leveret.node.cluster.lease.LeaseGrantor.LEASE_NANOS;
+
+import io.leveret.model.NodeName;
+import io.leveret.node.broker.definitions.DefinitionsUnavailableException;
+import io.leveret.node.cluster.lease.LeaseGrantor.Grant;
+import io.leveret.node.cluster.peer.PeerAnswer;
+import io.leveret.node.cluster.peer.PeerServiceId;
+import io.leveret.node.runtime.Cancellable;
+import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.SerialExecutor;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This node's permission to route. While the lease is valid, its definitions include every change that any node has acknowledged.
+ *
+ * <p>A renewal asks the voters for their definitions version. Once half of them have responded, which intersects every majority,
+ * and this node has applied those versions, the lease is valid for {@link LeaseGrantor#LEASE_NANOS} from the moment of the request. Renewals
+ * bypass the Raft leader, so an election does not interrupt them.
+ *
+ * <p>The public methods are thread-safe; all else is owned by one executor. Bound: one renewal, and one waiter per caller.
+ */
+final class RoutingLease {
+    private static final Logger LOG = LoggerFactory.getLogger(RoutingLease.class);
+
+    private static final long RENEWAL_INTERVAL_NANOS = LEASE_NANOS / 4;
+    private static final long RELEASE_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private final LeaseContext context;
+    private final SerialExecutor executor;
+    private final NodeClock clock;
+    private final long maxWaitNanos;
+
+    private volatile long expiry;
+    /** Set while some member cannot grant leases. Barriers then wait for this node until it is recorded as down. */
+    private volatile boolean isExempt;
+
+    private List<CompletableFuture<@Nullable Void>> waiters = new ArrayList<>();
+    private Cancellable waitTimeout = () -> {};
+    private boolean isReleased;
+    private boolean isLapseLogged;
+
+    /** @param maxWaitNanos how long {@link #whenValid} waits before it fails */
+    RoutingLease(LeaseContext context, SerialExecutor executor, NodeClock clock, long maxWaitNanos) {
+        this.context = context;
+        this.executor = executor;
+        this.clock = clock;
+        this.maxWaitNanos = maxWaitNanos;
+        this.expiry = clock.nanoTime();
+    }
+
+    /** Begins to renew. The node must have caught up with a majority. */
+    public void start() {
+        executor.execute(this::renew);
+    }
+
+    /** Read the definitions after this call, not before it. */
+    public boolean isValid() {
+        return isExempt || expiry - clock.nanoTime() > 0;
+    }
+
+    /** Completes when the lease is valid. Fails with {@link DefinitionsUnavailableException} if it stays expired. */
+    public CompletionStage<@Nullable Void> whenValid() {
+        CompletableFuture<@Nullable Void> waiter = new CompletableFuture<>();
+        executor.execute(() -> {
+            if (waiters.isEmpty()) {
+                waitTimeout = executor.schedule(this::failWaiters, maxWaitNanos);
+            }
+            waiters.add(waiter);
+            notifyWaiters();
+        });
+        return waiter;
+    }
+
+    /** Gives up the lease permanently, so that no barrier waits for its expiry after this node has stopped. Never fails. */
+    public CompletionStage<?> release() {
+        return CompletableFuture.supplyAsync(this::sendRelease, executor).thenCompose(responses -> responses);
+    }
+
+    private CompletableFuture<?> sendRelease() {
+        isReleased = true;
+        expiry = clock.nanoTime();
+        if (!context.isLeaseEnabled()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        isExempt = false;
+        return CompletableFuture.allOf(context.voters().stream()
+                .filter(voter -> !voter.equals(context.localNode()))
+                .map(voter -> request(voter, LeaseGrantor.RELEASE, RELEASE_TIMEOUT_NANOS)
+                        .toCompletableFuture())
+                .toArray(CompletableFuture[]::new));
+    }
+
+    private CompletionStage<PeerAnswer> request(NodeName voter, byte type, long timeoutNanos) {
+        return context.send(voter, PeerServiceId.ROUTING_LEASE, ByteBuffer.wrap(new byte[] {type}), timeoutNanos);
+    }
+
+    private void renew() {
+        if (isReleased) {
+            return;
+        }
+        long requestedAt = clock.nanoTime();
+        isExempt = !context.isLeaseEnabled();
+        if (isExempt) {
+            onRenewalEnded(requestedAt);
+            return;
+        }
+        Renewal renewal = new Renewal();
+        renewal.start(LEASE_NANOS).thenAccept(isGranted -> {
+            if (isGranted) {
+                applyGrants(renewal.grants.values(), requestedAt);
+            } else {
+                onRenewalEnded(requestedAt);
+            }
+        });
+    }
+
+    /** No further renewal starts meanwhile, so a node that cannot apply the log stops collecting grants that delay barriers. */
+    private void applyGrants(Collection<Grant> grants, long requestedAt) {
+        CompletableFuture.allOf(grants.stream()
+                        .map(grant -> context.reach(grant.version()).toCompletableFuture())
+                        .toArray(CompletableFuture[]::new))
+                .whenComplete((applied, failure) -> executor.run(() -> {
+                    if (failure == null && !isReleased) {
+                        expiry = requestedAt + LEASE_NANOS;
+                    }
+                    onRenewalEnded(requestedAt);
+                }));
+    }
+
+    private void onRenewalEnded(long requestedAt) {
+        notifyWaiters();
+        boolean isHolding = !waiters.isEmpty();
+        if (isHolding && !isLapseLogged && !isReleased) {
+            isLapseLogged = true;
+            LOG.warn("holding publishes: this node cannot verify with a majority that its definitions are current."
+                    + " Check its links with cluster_status");
+        } else if (isLapseLogged && isValid()) {
+            isLapseLogged = false;
+            LOG.info("this node's definitions are current again, so it resumes routing");
+        }
+        executor.schedule(this::renew, Math.max(0, requestedAt + RENEWAL_INTERVAL_NANOS - clock.nanoTime()));
+    }
+
+    private void notifyWaiters() {
+        if (!waiters.isEmpty() && isValid()) {
+            takeWaiters().forEach(waiter -> waiter.complete(null));
+        }
+    }
+
+    private void failWaiters() {
+        DefinitionsUnavailableException failure = new DefinitionsUnavailableException(
+                "this node cannot verify with a majority that its definitions are current; connect to another node");
+        takeWaiters().forEach(waiter -> waiter.completeExceptionally(failure));
+    }
+
+    private List<CompletableFuture<@Nullable Void>> takeWaiters() {
+        waitTimeout.cancel();
+        List<CompletableFuture<@Nullable Void>> taken = waiters;
+        waiters = new ArrayList<>();
+        return taken;
+    }
+
+    /** Collects grants from half of the voters. A voter counts itself. */
+    private final class Renewal extends PeerPoll {
+        final Map<NodeName, Grant> grants = new HashMap<>();
+
+        Renewal() {
+            super(executor);
+        }
+
+        @Override
+        Collection<NodeName> missing() {
+            return isReleased ? List.of() : missing(context.voters());
+        }
+
+        private List<NodeName> missing(Set<NodeName> voters) {
+            int votersHash = LeaseGrantor.hash(voters);
+            grants.values().removeIf(grant -> grant.votersHash() != votersHash);
+            return voters.stream()
+                    .filter(voter -> !voter.equals(context.localNode()) && !grants.containsKey(voter))
+                    .toList();
+        }
+
+        @Override
+        CompletionStage<PeerAnswer> send(NodeName voter) {
+            return request(voter, LeaseGrantor.RENEW, LEASE_NANOS);
+        }
+
+        @Override
+        void onResponse(NodeName voter, ByteBuffer response) {
+            grants.put(voter, Grant.decode(response));
+        }
+
+        @Override
+        boolean isSatisfied() {
+            Set<NodeName> voters = context.voters();
+            return !voters.isEmpty() && missing(voters).size() <= voters.size() / 2;
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.leveret.node.cluster.raft;
+
+import io.leveret.node.broker.definitions.Definitions;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.LogPoint;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Relates a store's image to those of the other nodes, which Raft alone does not. Thread-safe. */
+public interface MetadataPropagation {
+    /** See {@link Definitions#currentImage}. */
+    @Nullable
+    ClusterImage currentImage();
+
+    /** See {@link Definitions#whenCurrent}. */
+    CompletionStage<?> whenCurrent();
+
+    /** See {@link Definitions#whenPropagated}. */
+    CompletionStage<?> whenPropagated();
+
+    /** Tells the other nodes that an entry is committed, without waiting for them. */
+    void announce(LogPoint entry);
+
+    /** For a store without links to other nodes. */
+    record Local(Supplier<ClusterImage> image) implements MetadataPropagation {
+        @Override
+        public ClusterImage currentImage() {
+            return image.get();
+        }
+
+        @Override
+        public CompletionStage<?> whenCurrent() {
+            return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public CompletionStage<?> whenPropagated() {
+            return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public void announce(LogPoint entry) {}
+    }
+}
