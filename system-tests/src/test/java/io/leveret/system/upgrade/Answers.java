@@ -75,7 +75,9 @@ final class Answers {
         if (value.isArray()) {
             value.forEach(each -> addFields(path + "[]", each, found));
         }
-        value.properties().forEach(each -> addFields(path + "." + each.getKey(), each.getValue(), found));
+        // These keys are node names, which change with the queue's leader.
+        boolean isByNode = path.endsWith(".if_lost");
+        value.properties().forEach(each -> addFields(path + "." + (isByNode ? "*" : each.getKey()), each.getValue(), found));
     }
 
     private Set<String> commands() throws Exception {
