@@ -77,7 +77,8 @@ final class Answers {
         }
         // These keys are node names, which change with the queue's leader.
         boolean isByNode = path.endsWith(".if_lost");
-        value.properties().forEach(each -> addFields(path + "." + (isByNode ? "*" : each.getKey()), each.getValue(), found));
+        value.properties()
+                .forEach(each -> addFields(path + "." + (isByNode ? "*" : each.getKey()), each.getValue(), found));
     }
 
     private Set<String> commands() throws Exception {
