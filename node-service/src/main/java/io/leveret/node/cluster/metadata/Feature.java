@@ -46,7 +46,10 @@ public enum Feature {
     /** An older node closes the link at a request for a lease. */
     ROUTING_LEASE("Hold publishes on a node whose definitions may be stale"),
     /** An older node deletes a non-durable exchange once every node has restarted, even one at a time. */
-    TRANSIENT_EXCHANGES("Keep non-durable exchanges until the whole cluster has been down");
+    TRANSIENT_EXCHANGES("Keep non-durable exchanges until the whole cluster has been down"),
+
+    /** An older node cannot report whether its clients use a queue. */
+    QUEUE_USAGE("Ask all nodes before an expired or auto-delete queue is deleted");
 
     private final String description;
 
