@@ -2,9 +2,9 @@ package io.leveret.node.coordination;
 
 import io.leveret.model.NodeName;
 import io.leveret.node.broker.definitions.Outcome;
-import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.ClusterCommand.TakeOver;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.EvictionRules;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.peer.PeerLink;
@@ -70,20 +70,24 @@ public final class SilentLeaders {
             }
         }
         for (NodeName each : watch.check(probed, silent.size(), voters.size())) {
-            if (image.load(each).leaders() > 0 && proposing.add(each)) {
-                takeOver(Objects.requireNonNull(image.node(each)));
+            TakeOver command =
+                    new TakeOver(each, Objects.requireNonNull(image.node(each)).boot());
+            if (image.load(each).leaders() > 0
+                    && !EvictionRules.endangersZones(image, command)
+                    && proposing.add(each)) {
+                propose(command);
             }
         }
     }
 
-    private void takeOver(ClusterNode node) {
-        store.propose(new ClusterCommand.TakeOver(node.name(), node.boot()))
+    private void propose(TakeOver command) {
+        store.propose(command)
                 .whenComplete((outcome, failure) -> executor.execute(() -> {
-                    proposing.remove(node.name());
+                    proposing.remove(command.node());
                     if (Outcome.UPDATED.equals(outcome)) {
                         LOG.warn(
                                 "node {} does not respond: synchronised mirrors have taken over its queues",
-                                node.name());
+                                command.node());
                     }
                 }));
     }

@@ -219,6 +219,11 @@ final class SimulatedCluster {
         return new LeaderSettings(inSyncMin, false, isAutomatic, 2, 1 << 20, mirrorDeadline);
     }
 
+    /** The ha-min-in-sync of the policy. Only evictions and takeovers read it there. */
+    int recordedInSyncMin() {
+        return evictions == null ? 1 : inSyncMin;
+    }
+
     PlannedMove.Times moveTimes() {
         return new PlannedMove.Times(20 * STEP_NANOS, 300 * STEP_NANOS);
     }
@@ -307,13 +312,22 @@ final class SimulatedCluster {
                 "",
                 ApplyTo.QUEUES,
                 0,
-                Map.of("ha-mode", "all", "ha-promote-on-failure", isUncleanAllowed ? "always" : "when-synced")))));
+                Map.of(
+                        "ha-mode",
+                        "all",
+                        "ha-promote-on-failure",
+                        isUncleanAllowed ? "always" : "when-synced",
+                        "ha-min-in-sync",
+                        (long) recordedInSyncMin())))));
         for (SimulatedNode each : nodes) {
             each.boot = 0;
             apply(new ClusterCommand.NodeUp(each.name, 1, each.store, NodeRole.BROKER, each.damaged));
         }
         if (role == Role.ACCIDENTS) {
             apply(new ClusterCommand.Define(FeatureFlags.enabling(Feature.DISK_RECOVERY.flag())));
+        }
+        if (evictions != null) {
+            evictions.announceZones();
         }
         apply(declare());
         for (SimulatedNode each : nodes) {
@@ -349,7 +363,7 @@ final class SimulatedCluster {
             checks.ofCommand(placement, promotions, command);
         }
         if (evictions != null) {
-            evictions.applied(command, placement, promotions);
+            evictions.applied(command, before, placement, promotions);
         }
         boolean isTurningPoint = command instanceof ClusterCommand.Join
                 || command instanceof ClusterCommand.Evict

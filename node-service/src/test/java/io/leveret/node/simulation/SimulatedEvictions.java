@@ -1,8 +1,13 @@
 package io.leveret.node.simulation;
 
 import io.leveret.model.NodeName;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.InternalState;
 import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.Promotion;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.placement.SilenceWatch;
@@ -12,6 +17,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -28,11 +34,38 @@ final class SimulatedEvictions {
     private final Random random;
     private final SilenceWatch silence = new SilenceWatch(Duration.ofSeconds(1));
     private final Map<List<Long>, MirrorEviction> byProcess = new HashMap<>();
+    /** By node number; a node without an entry has no zone. */
+    private final Map<Integer, String> zones = new HashMap<>();
+
     private long steps;
 
     SimulatedEvictions(SimulatedCluster cluster, Random random) {
         this.cluster = cluster;
         this.random = random;
+    }
+
+    /** Half of the runs spread the nodes over two zones, and leave some without one. */
+    void announceZones() {
+        if (random.nextBoolean()) {
+            return;
+        }
+        cluster.apply(new ClusterCommand.Define(FeatureFlags.enabling(Feature.ZONE_AWARE_EVICTION.flag())));
+        for (SimulatedNode each : cluster.nodes) {
+            if (random.nextInt(8) != 0) {
+                zones.put(each.number, random.nextBoolean() ? "east" : "west");
+                cluster.apply(new ClusterCommand.Define(new DefinitionChange.SetRelease(
+                        each.name.value(), new InternalState.Release("1", 1, List.of(), zones.get(each.number)))));
+            }
+        }
+    }
+
+    /** A node without a zone counts as a zone of its own. */
+    private long zonesInSync(QueuePlacement queue) {
+        ClusterImage image = cluster.metadata.newest();
+        return queue.inSync().stream()
+                .map(each -> Objects.requireNonNullElse(image.zone(each), each.value()))
+                .distinct()
+                .count();
     }
 
     MirrorEviction of(SimulatedNode node) {
@@ -55,6 +88,11 @@ final class SimulatedEvictions {
             boolean responds =
                     peer.isAlive && cluster.network.isOpen(self.index(), peer.index()) && random.nextInt(3) != 0;
             return new Contact(peer.boot, reads.merge(number, responds ? 1L : 0L, Long::sum), steps, 0, false);
+        }
+
+        @Override
+        public boolean sharesZone(int number) {
+            return zones.containsKey(number) && zones.get(number).equals(zones.get(self.number));
         }
 
         @Override
@@ -88,16 +126,26 @@ final class SimulatedEvictions {
     }
 
     /** A command has taken effect. */
-    void applied(ClusterCommand command, @Nullable QueuePlacement after, List<Promotion> promotions) {
+    void applied(
+            ClusterCommand command,
+            @Nullable QueuePlacement before,
+            @Nullable QueuePlacement after,
+            List<Promotion> promotions) {
         if (command instanceof ClusterCommand.Evict) {
             cluster.coverage.evictions++;
             if (after == null || after.inSync().size() < 2 || !promotions.isEmpty()) {
                 throw new Violation("I14 an eviction leaves " + after);
             }
+            if (zonesInSync(after) < Math.min(2, zonesInSync(before))) {
+                throw new Violation("I14 an eviction leaves one zone: " + after);
+            }
         } else if (command instanceof ClusterCommand.TakeOver) {
             cluster.coverage.takeOvers++;
             if (after == null || promotions.size() != 1 || promotions.get(0).kind() != Promotion.Kind.CLEAN) {
                 throw new Violation("I14 a takeover causes " + promotions);
+            }
+            if (cluster.recordedInSyncMin() > 1 && zonesInSync(after) < Math.min(2, zonesInSync(before))) {
+                throw new Violation("I14 a takeover leaves one zone: " + after);
             }
         }
     }

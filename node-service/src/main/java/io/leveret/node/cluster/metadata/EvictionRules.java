@@ -7,34 +7,90 @@ import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.Outcome.RefusalKind;
 import io.leveret.node.cluster.metadata.ClusterCommand.Evict;
 import io.leveret.node.cluster.metadata.ClusterCommand.TakeOver;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
  * The rules of commands that stop waiting for a node which still counts as live. Each has a part of the effect of {@link
  * ClusterCommand.NodeDown}: that which loses nothing, and which a join undoes.
  */
-final class EvictionRules {
+public final class EvictionRules {
 
     private EvictionRules() {}
 
     static Outcome evict(ClusterEdit edit, Evict command) {
-        return each(
-                edit,
-                command.node(),
-                command.boot(),
-                queue -> queue.isLedBy(command.leader())
-                        && !queue.isLedBy(command.node())
-                        && queue.isInSync(command.node())
-                        && queue.inSync().size() > MirroringPolicy.keptByEviction(needed(edit, queue)));
+        return each(edit, command.node(), command.boot(), affected(edit, command, isZoneAware(edit.image())));
     }
 
-    /** With one mirror this leaves one copy, as the failover would that it anticipates. */
     static Outcome takeOver(ClusterEdit edit, TakeOver command) {
-        return each(
-                edit,
-                command.node(),
-                command.boot(),
-                queue -> queue.isLedBy(command.node()) && queue.inSync().size() > needed(edit, queue));
+        return each(edit, command.node(), command.boot(), affected(edit, command, isZoneAware(edit.image())));
+    }
+
+    /** Whether the command must not be proposed, because the cluster still ignores zones and would leave a queue in one. */
+    public static boolean endangersZones(ClusterImage image, Evict command) {
+        return differsByZones(image, (edit, isZoneAware) -> affected(edit, command, isZoneAware));
+    }
+
+    /** See {@link #endangersZones(ClusterImage, Evict)}. */
+    public static boolean endangersZones(ClusterImage image, TakeOver command) {
+        return differsByZones(image, (edit, isZoneAware) -> affected(edit, command, isZoneAware));
+    }
+
+    /** Whether one of these nodes is left after the loss of any zone. A node without a zone shares none. */
+    public static boolean spansZones(ClusterImage image, List<NodeName> nodes) {
+        if (nodes.size() < 2) {
+            return false;
+        }
+        String zone = image.zone(nodes.get(0));
+        return zone == null || nodes.stream().anyMatch(each -> !zone.equals(image.zone(each)));
+    }
+
+    private static boolean isZoneAware(ClusterImage image) {
+        return new FeatureFlags(image).isEnabled(Feature.ZONE_AWARE_EVICTION);
+    }
+
+    private static boolean differsByZones(
+            ClusterImage image, BiFunction<ClusterEdit, Boolean, Predicate<QueuePlacement>> rule) {
+        if (isZoneAware(image) || image.zones().isEmpty()) {
+            return false;
+        }
+        ClusterEdit edit = new ClusterEdit(image, image.index());
+        return image.placements().values().stream()
+                .anyMatch(rule.apply(edit, false).and(rule.apply(edit, true).negate()));
+    }
+
+    /** Selects the queues from which the command evicts a mirror. */
+    private static Predicate<QueuePlacement> affected(ClusterEdit edit, Evict command, boolean isZoneAware) {
+        ClusterImage image = edit.image();
+        return queue -> queue.isLedBy(command.leader())
+                && !queue.isLedBy(command.node())
+                && queue.isInSync(command.node())
+                && queue.inSync().size() > MirroringPolicy.keptByEviction(needed(edit, queue))
+                && (!isZoneAware || keepsZones(image, queue, command.node()));
+    }
+
+    /**
+     * Selects the queues that the command gives a new leader. A queue that confirms with one copy may be left with one copy,
+     * or one zone, as by the failover that this anticipates.
+     */
+    private static Predicate<QueuePlacement> affected(ClusterEdit edit, TakeOver command, boolean isZoneAware) {
+        ClusterImage image = edit.image();
+        return queue -> {
+            if (!queue.isLedBy(command.node())) {
+                return false;
+            }
+            int needed = needed(edit, queue);
+            return queue.inSync().size() > needed
+                    && (!isZoneAware || needed < 2 || keepsZones(image, queue, command.node()));
+        };
+    }
+
+    private static boolean keepsZones(ClusterImage image, QueuePlacement queue, NodeName leaving) {
+        List<NodeName> remaining = new ArrayList<>(queue.inSync());
+        remaining.remove(leaving);
+        return spansZones(image, remaining) || !spansZones(image, queue.inSync());
     }
 
     private static int needed(ClusterEdit edit, QueuePlacement queue) {

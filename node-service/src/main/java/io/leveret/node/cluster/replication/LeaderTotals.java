@@ -1,21 +1,25 @@
 package io.leveret.node.cluster.replication;
 
+import io.leveret.model.NodeName;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.queue.DeadLetterSink;
 import io.leveret.node.broker.queue.QueueEvent;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Counts, for all leaders that this node has had, the messages that left or came back in an unusual way. Any thread. */
+/** Counts, for all leaders that this node has had, evictions and the messages that left or came back in an unusual way. Any thread. */
 public final class LeaderTotals {
     private final List<LongAdder> deadLettered = byReason();
     private final List<LongAdder> dropped = byReason();
     private final LongAdder confirmed = new LongAdder();
     private final LongAdder merged = new LongAdder();
+    private final Map<NodeName, Long> evictions = new ConcurrentHashMap<>();
 
     LeaderTotals() {}
 
@@ -41,6 +45,15 @@ public final class LeaderTotals {
     /** Messages that came back from abandoned replicas. */
     public long merged() {
         return merged.sum();
+    }
+
+    /** How often this node has evicted the mirrors on another. */
+    public long evictions(NodeName node) {
+        return evictions.getOrDefault(node, 0L);
+    }
+
+    void countEviction(NodeName node) {
+        evictions.merge(node, 1L, Long::sum);
     }
 
     void countMerged() {

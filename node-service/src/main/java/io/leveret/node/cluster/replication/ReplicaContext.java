@@ -65,7 +65,9 @@ final class ReplicaContext {
         this.eviction = settings.mirrorLagNanos() == 0
                 ? null
                 : new MirrorEviction(
-                        settings.mirrorLagNanos(), new MirrorLinks(store, this::link, unanswered), clock::nanoTime);
+                        settings.mirrorLagNanos(),
+                        new MirrorLinks(store, node -> numbers().name(node), this::link, unanswered, totals),
+                        clock::nanoTime);
     }
 
     NodeNumbers numbers() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.InternalState;
 import io.leveret.node.cluster.metadata.ClusterCommand.Evict;
 import io.leveret.node.cluster.metadata.ClusterCommand.TakeOver;
 import java.util.List;
@@ -61,6 +62,70 @@ class EvictionRulesTest {
 
         assertThat(evict("c")).isFalse();
         assertThat(it.apply(new TakeOver(n("a"), 1)).isRefused()).isTrue();
+    }
+
+    /** Node e has no zone. */
+    private void announceZones() {
+        Map.of("a", "east", "b", "east", "c", "west", "d", "west")
+                .forEach((node, zone) -> it.apply(new ClusterCommand.Define(
+                        new DefinitionChange.SetRelease(node, new InternalState.Release("1", 1, List.of(), zone)))));
+    }
+
+    private void enableZoneAwareness() {
+        it.apply(new ClusterCommand.Define(FeatureFlags.enabling(Feature.ZONE_AWARE_EVICTION.flag())));
+    }
+
+    @Test
+    void theLastCopyInAnotherZoneStays() {
+        announceZones();
+        enableZoneAwareness();
+        it.declare("four", true, "a", "b", "c", "d");
+        it.declare("three", true, "a", "b", "c");
+        it.declare("no zone", true, "a", "b", "c", "e");
+
+        assertThat(List.of(evict("c"), evict("d"), evict("e"))).containsExactly(true, false, false);
+
+        assertThat(it.queue("four").inSync()).containsExactly(n("a"), n("b"), n("d"));
+        assertThat(it.queue("three").inSync()).hasSize(3);
+        assertThat(it.queue("no zone").inSync()).containsExactly(n("a"), n("b"), n("e"));
+        assertThat(evict("b")).isTrue();
+    }
+
+    @Test
+    void aTakeOverKeepsTwoZonesIfConfirmsNeedTwoCopies() {
+        announceZones();
+        enableZoneAwareness();
+        it.policy(Map.of("ha-mode", "all", "ha-min-in-sync", 2L));
+        it.declare("alone in its zone", true, "a", "c", "d");
+        it.declare("spread", true, "a", "b", "c");
+
+        it.apply(new TakeOver(n("a"), 1));
+        assertThat(it.queue("alone in its zone").leader()).isEqualTo(n("a"));
+        assertThat(it.queue("spread").leader()).isEqualTo(n("b"));
+
+        it.policy(Map.of("ha-mode", "all"));
+        it.apply(new TakeOver(n("a"), 1));
+        assertThat(it.queue("alone in its zone").leader()).isEqualTo(n("c"));
+    }
+
+    @Test
+    void withoutTheFlagOnlyProposersConsiderZones() {
+        announceZones();
+        it.policy(Map.of("ha-mode", "all", "ha-min-in-sync", 2L));
+        it.declare("q", true, "a", "b", "c");
+        it.declare("led in the west", true, "c", "a", "b");
+        ClusterImage mixed = it.image;
+
+        assertThat(EvictionRules.endangersZones(mixed, new Evict(n("b"), 1, n("a"))))
+                .isFalse();
+        assertThat(EvictionRules.endangersZones(mixed, new Evict(n("c"), 1, n("a"))))
+                .isTrue();
+        assertThat(EvictionRules.endangersZones(mixed, new TakeOver(n("a"), 1))).isFalse();
+        assertThat(EvictionRules.endangersZones(mixed, new TakeOver(n("c"), 1))).isTrue();
+        assertThat(evict("c")).as("as release 1.1.0 applies it").isTrue();
+        enableZoneAwareness();
+        assertThat(EvictionRules.endangersZones(it.image, new TakeOver(n("c"), 1)))
+                .isFalse();
     }
 
     @Test

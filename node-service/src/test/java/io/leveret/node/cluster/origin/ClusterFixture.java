@@ -17,6 +17,8 @@ import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.SharedMetadata;
 import io.leveret.node.cluster.peer.LinkProbe;
@@ -57,6 +59,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClusterFixture implements AutoCloseable {
     static final VhostName VHOST = new VhostName("/");
+    static final Duration AUTO_DELETE_GRACE = Duration.ofSeconds(2);
     private static final long FAULT_PAUSE_MILLIS = 100;
 
     final SharedMetadata metadata = new SharedMetadata();
@@ -115,6 +118,7 @@ final class ClusterFixture implements AutoCloseable {
 
         private @Nullable NettyPeerTransport transport;
         private SharedMetadata.@Nullable Node store;
+        private CompletableFuture<Void> thawed = CompletableFuture.completedFuture(null);
 
         @Nullable
         LocalReplicas replicas;
@@ -184,7 +188,7 @@ final class ClusterFixture implements AutoCloseable {
                             bodyBytesMax,
                             TimeUnit.MILLISECONDS.toNanos(tickMillis),
                             TimeUnit.MILLISECONDS.toNanos(FAULT_PAUSE_MILLIS),
-                            ReplicationSettings.standard().autoDeleteGraceNanos()),
+                            AUTO_DELETE_GRACE.toNanos()),
                     NodeRole.BROKER));
             replicas.recover();
             directory = new ClusterQueueDirectory(new ClusterQueueDirectory.Dependencies(
@@ -197,7 +201,27 @@ final class ClusterFixture implements AutoCloseable {
             replies = ClusterReplies.register(directory, transport, loops.all().get(0), new SecureRandomness());
         }
 
+        /** Blocks the node's event loops and metadata until {@link #thaw}. Its sockets stay open. */
+        void freeze() {
+            CompletableFuture<Void> until = new CompletableFuture<>();
+            thawed = until;
+            hearNothingUntil(until);
+            for (SerialExecutor loop : loops.all()) {
+                CompletableFuture<Void> blocked = new CompletableFuture<>();
+                loop.execute(() -> {
+                    blocked.complete(null);
+                    until.join();
+                });
+                blocked.join();
+            }
+        }
+
+        void thaw() {
+            thawed.complete(null);
+        }
+
         void kill() {
+            thaw();
             transport.close();
             store.close();
             loops.close();
@@ -289,6 +313,17 @@ final class ClusterFixture implements AutoCloseable {
         member.kill();
         introduce();
         metadata.apply(new ClusterCommand.NodeDown(member.name, member.boot));
+    }
+
+    /** Returns when all running nodes have applied the flags. */
+    void enable(Feature... features) {
+        for (Feature each : features) {
+            metadata.apply(new ClusterCommand.Define(FeatureFlags.enabling(each.flag())));
+        }
+        members.values().stream()
+                .filter(Member::isRunning)
+                .forEach(each ->
+                        each.store.clusterUpToDate().toCompletableFuture().join());
     }
 
     void policy(String pattern, Map<String, Object> definition) {

@@ -43,6 +43,7 @@ public final class LeaderCore implements QueueLog {
     private final MetadataProposals metadata;
     private final Rules rules;
     private final InSyncSet inSync;
+    private final AwaitedJoins awaitedJoins;
     private final Reconciliation mirrors;
     private final PendingAnswers byReceived = new PendingAnswers();
     private final PendingAnswers byDurable = new PendingAnswers();
@@ -89,6 +90,8 @@ public final class LeaderCore implements QueueLog {
         this.metadata = metadata;
         this.rules = rules;
         this.inSync = new InSyncSet(self, placement, rules);
+        this.awaitedJoins = new AwaitedJoins(inSync);
+        awaitedJoins.update(inSyncNeeded);
         this.log = new LeaderLog(state, inSync, output, rules);
         this.arrivals = new PublishDedupe(log, output, handover.orderlySince(), rules);
         this.mirrors = new Reconciliation(log, inSync, settings, output, metadata, rules);
@@ -371,6 +374,7 @@ public final class LeaderCore implements QueueLog {
     private void countNeeded() {
         int reached = Math.max(inSyncNeeded, inSync.placement().inSyncCount());
         inSyncNeeded = settings.isQuorum() ? Math.min(settings.inSyncMin(), reached) : settings.inSyncMin();
+        awaitedJoins.update(inSyncNeeded);
     }
 
     /** Proposes what is due, and looks for late mirrors. Call it about ten times within the mirror deadline. */
@@ -380,6 +384,7 @@ public final class LeaderCore implements QueueLog {
             metadata.proposeOpen(epoch);
         }
         inSync.sample(nowNanos, state.end(), settings.mirrorDeadlineNanos());
+        awaitedJoins.tick(nowNanos, settings.mirrorDeadlineNanos());
         boolean isWaiting = isWaiting();
         for (ReplicaSet.Replica each : placement.replicas()) {
             if (each.node() != self
@@ -520,7 +525,7 @@ public final class LeaderCore implements QueueLog {
         boolean hasAdvanced = log.advance(onCommitted);
         boolean isEnough = placement.inSyncCount() >= inSyncNeeded;
         // A back-off must not cause nacks.
-        boolean isJoinAwaited = !isEnough && lag != null && lag.isAnyReturning();
+        boolean isJoinAwaited = !isEnough && lag != null && awaitedJoins.canReach(inSyncNeeded);
         if (!isJoinAwaited && (!byReceived.isEmpty() || !byDurable.isEmpty())) {
             if (!isHoldingTransient) {
                 byReceived.release(log.committed(), isEnough, output);

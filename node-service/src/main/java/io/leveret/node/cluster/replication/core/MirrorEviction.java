@@ -1,9 +1,11 @@
 package io.leveret.node.cluster.replication.core;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,15 +85,17 @@ public final class MirrorEviction {
     /**
      * The mirror on this node is still behind the other replicas of its queue.
      *
-     * @param others the nodes of the other in-sync mirrors, of which {@code needed} must stay
+     * @param others the nodes of the other in-sync mirrors
+     * @param areEnough whether the queue could continue with only these of them
      */
-    void isBehind(int node, Lag behind, boolean hasSession, List<Integer> others, int needed) {
+    void onMirrorLagging(
+            int node, Lag behind, boolean hasSession, List<Integer> others, Predicate<List<Integer>> areEnough) {
         MirrorNodes.Contact contact = nodes.probe(node);
         if (contact == null || contact.isBusy()) {
             behind.checks = 0;
             return;
         }
-        if (heardSinceFirstCheck(behind, others) < needed) {
+        if (!areEnough.test(heardSinceFirstCheck(behind, others))) {
             // This node may be the one that is cut off.
             behind.checks = 0;
         }
@@ -106,13 +110,13 @@ public final class MirrorEviction {
         }
     }
 
-    private int heardSinceFirstCheck(Lag behind, List<Integer> others) {
-        int heard = 0;
+    private List<Integer> heardSinceFirstCheck(Lag behind, List<Integer> others) {
+        List<Integer> heard = new ArrayList<>();
         for (int each : others) {
             MirrorNodes.Contact contact = nodes.probe(each);
             if (contact != null
                     && behind.othersAtFirst.computeIfAbsent(each, key -> contact.reads()) != contact.reads()) {
-                heard++;
+                heard.add(each);
             }
         }
         return heard;
@@ -154,11 +158,8 @@ public final class MirrorEviction {
         return !last.isHeard || now - last.joinsAt < 0;
     }
 
-    /** Whether an evicted node responds again, so that its mirrors join as soon as a queue needs them. */
-    synchronized boolean isReturning(int node, long boot) {
-        long now = clock.getAsLong();
-        Evicted last = recent(node, boot, now);
-        return last != null && last.isHeard && now - last.joinsAt < backOff(0);
+    boolean sharesZone(int node) {
+        return nodes.sharesZone(node);
     }
 
     /** An operator wants the node's mirrors synchronised now. */

@@ -2,14 +2,17 @@ package io.leveret.node.cluster.replication.core;
 
 import io.leveret.node.broker.message.MessageId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
- * Measures how long each in-sync mirror of one queue has lacked an event that enough other replicas have. If all replicas
- * are slow, none lags. {@link MirrorEviction} decides what follows. Owned by one {@link LeaderCore}.
+ * Measures how long each in-sync mirror of one queue has lacked an event that enough other replicas have, one of them
+ * in another zone if the in-sync set has any. So if all replicas or all other zones are slow, none lags.
+ * {@link MirrorEviction} decides what follows. Owned by one {@link LeaderCore}.
  */
 final class MirrorLag {
 
@@ -22,6 +25,10 @@ final class MirrorLag {
 
         boolean covers(Progress other) {
             return received.compareTo(other.received) >= 0 && durable.compareTo(other.durable) >= 0;
+        }
+
+        Progress min(Progress other) {
+            return new Progress(received.min(other.received), durable.min(other.durable));
         }
     }
 
@@ -40,20 +47,29 @@ final class MirrorLag {
     void check(Progress own, int kept) {
         List<Integer> mirrors = mirrorsBut(ReplicaSet.NOBODY);
         behind.keySet().retainAll(mirrors);
-        mirrors.forEach(each -> check(each, own, kept));
+        List<Integer> remote = inOtherZones(mirrors);
+        mirrors.forEach(each -> check(each, own, kept, remote));
     }
 
-    private void check(int node, Progress own, int kept) {
-        Progress its = progress(node, own);
+    private void check(int node, Progress own, int kept, List<Integer> remote) {
         List<Integer> others = mirrorsBut(node);
-        Behind known = behind.get(node);
-        if (known != null && !its.covers(known.others)) {
-            eviction.isBehind(node, known.lag, inSync.session(node) != null, others, kept - 1);
+        Predicate<List<Integer>> areEnough =
+                mirrors -> mirrors.size() >= kept - 1 && (remote.isEmpty() || !Collections.disjoint(mirrors, remote));
+        if (!areEnough.test(others)) {
+            behind.remove(node);
             return;
         }
-        Progress enough = new Progress(
-                reachedBy(kept - 1, others, each -> progress(each, own).received()),
-                reachedBy(kept - 1, others, each -> progress(each, own).durable()));
+        Progress its = progress(node, own);
+        Behind known = behind.get(node);
+        if (known != null && !its.covers(known.others)) {
+            eviction.onMirrorLagging(node, known.lag, inSync.session(node) != null, others, areEnough);
+            return;
+        }
+        Progress enough = reachedBy(kept - 1, others, own);
+        if (!remote.isEmpty()) {
+            enough = enough.min(
+                    reachedBy(1, others.stream().filter(remote::contains).toList(), own));
+        }
         if (its.covers(enough)) {
             behind.remove(node);
         } else {
@@ -72,7 +88,17 @@ final class MirrorLag {
         return nodes;
     }
 
+    private List<Integer> inOtherZones(List<Integer> mirrors) {
+        return mirrors.stream().filter(each -> !eviction.sharesZone(each)).toList();
+    }
+
     /** The furthest point that so many of these mirrors have reached. */
+    private Progress reachedBy(int count, List<Integer> mirrors, Progress own) {
+        return new Progress(
+                reachedBy(count, mirrors, each -> progress(each, own).received()),
+                reachedBy(count, mirrors, each -> progress(each, own).durable()));
+    }
+
     private static MessageId reachedBy(int count, List<Integer> mirrors, Function<Integer, MessageId> point) {
         List<MessageId> points = new ArrayList<>();
         mirrors.forEach(each -> points.add(point.apply(each)));
@@ -93,19 +119,14 @@ final class MirrorLag {
         behind.clear();
     }
 
-    /** Whether a mirror that lacks nothing is about to join. */
-    boolean isAnyReturning() {
-        return inSync.sessions().stream()
-                .anyMatch(each -> !inSync.placement().isInSync(each.node())
-                        && each.isComplete()
-                        && eviction.isReturning(each.node(), each.id.boot()));
-    }
-
     void endBackOffs() {
         inSync.sessions().forEach(each -> eviction.endBackOff(each.node()));
     }
 
+    /** Whether a complete mirror must wait out its backoff. It need not if it would be the only copy in another zone. */
     boolean isHeldBack(MirrorSession session) {
-        return eviction.isHeldBack(session.node(), session.id.boot());
+        return eviction.isHeldBack(session.node(), session.id.boot())
+                && (eviction.sharesZone(session.node())
+                        || !inOtherZones(mirrorsBut(ReplicaSet.NOBODY)).isEmpty());
     }
 }

@@ -18,6 +18,9 @@ public interface MirrorNodes {
     @Nullable
     Contact probe(int node);
 
+    /** Whether the node is in the same zone as this one. A node without a zone shares none. */
+    boolean sharesZone(int node);
+
     /** Proposes that the node's mirrors leave the in-sync sets of all queues that this node leads. */
     void proposeEviction(int node, long boot);
 }

@@ -57,7 +57,7 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
                 1,
                 true,
                 0,
-                IntStream.rangeClosed(1, 3)
+                IntStream.rangeClosed(1, List.of(inSync).contains(4) ? 4 : 3)
                         .mapToObj(node -> new ReplicaSet.Replica(
                                 node, 1, true, 1, node == 1 || List.of(inSync).contains(node), false))
                         .toList(),

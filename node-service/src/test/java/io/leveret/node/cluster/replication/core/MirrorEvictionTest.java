@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.node.broker.message.MessageId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Node 1 leads. Node 2 answers at once, and node 3 as each test says. */
@@ -13,6 +14,8 @@ class MirrorEvictionTest implements MirrorNodes {
     private static final long BACK_OFF = 1050;
 
     private final List<Integer> evicted = new ArrayList<>();
+    private Set<Integer> sameZone = Set.of();
+    private boolean isNode4Silent;
     private LeaderFixture leader;
     private long now;
     private long reads;
@@ -30,8 +33,16 @@ class MirrorEvictionTest implements MirrorNodes {
         if (node == 2) {
             return new Contact(1, isCutOff ? 0 : turns, turns, 0, false);
         }
+        if (node == 4) {
+            return new Contact(1, isNode4Silent ? 0 : turns, turns, 0, false);
+        }
         reads += responds ? 1 : 0;
         return new Contact(1, reads, isLinkStalled ? 0 : turns, roundTrip, isBusy);
+    }
+
+    @Override
+    public boolean sharesZone(int node) {
+        return sameZone.contains(node);
     }
 
     @Override
@@ -176,6 +187,118 @@ class MirrorEvictionTest implements MirrorNodes {
         leader.answer(3, 1, published, published, 0, 0);
         record(3, 1, true, true);
         assertThat(leader.taken()).contains("join 3", "ack 2..2").doesNotContain("nack 2..2");
+    }
+
+    /** Node 3 is live and out of sync, and this leader knows nothing of its eviction. */
+    private void startAfterFailover(LeaderSettings settings) {
+        start(settings);
+        record(2, 1, false, false);
+        publishTo();
+    }
+
+    @Test
+    void aNewLeaderWaitsForAMirrorThatItsPredecessorHeldBack() {
+        startAfterFailover(LeaderFixture.settings(2));
+        leader.hello(3, 1, MessageId.ZERO);
+        leader.heldNothing(3, 1, new MessageId(5, 1));
+        assertThat(leader.taken()).doesNotContain("ack 1..1", "nack 1..1");
+        record(3, 1, true, true);
+        assertThat(leader.taken()).contains("ack 1..1");
+    }
+
+    @Test
+    void theWaitForAJoinEndsAtTheMirrorDeadline() {
+        startAfterFailover(LeaderFixture.settings(2));
+        leader.core.tick(0);
+        leader.core.tick(LeaderFixture.DEADLINE - 1);
+        assertThat(leader.taken()).doesNotContain("nack 1..1");
+        leader.core.tick(LeaderFixture.DEADLINE);
+        publishTo();
+        assertThat(leader.taken()).contains("nack 1..1", "nack 2..2");
+    }
+
+    @Test
+    void noPublishWaitsForAMirrorThatIsDown() {
+        startAfterFailover(LeaderFixture.settings(2));
+        record(3, 1, false, false);
+        assertThat(leader.taken()).contains("nack 1..1");
+    }
+
+    @Test
+    void noPublishWaitsForAMirrorThatNeedsSyncQueue() {
+        startAfterFailover(new LeaderSettings(2, false, false, 2, 1 << 20, LeaderFixture.DEADLINE));
+        leader.hello(3, 1, MessageId.ZERO);
+        leader.heldNothing(3, 1, new MessageId(5, 1));
+        assertThat(leader.taken()).contains("nack 1..1");
+    }
+
+    @Test
+    void noPublishWaitsAgainForAMirrorThatMissedItsDeadline() {
+        start(LeaderFixture.settings(3), 2, 3);
+        publishTo(2);
+        record(3, 1, true, false);
+        assertThat(leader.taken()).contains("nack 1..1");
+    }
+
+    @Test
+    void raisingMinInSyncDuringABackOffCausesNoNack() {
+        start(LeaderFixture.settings(1), 2, 3);
+        evictAndCatchUp();
+        leader.core.configure(LeaderFixture.settings(3));
+        publishTo(2, 3);
+        record(3, 1, true, true);
+        assertThat(leader.taken()).contains("join 3", "ack 2..2").doesNotContain("nack 2..2");
+    }
+
+    @Test
+    void theLastMirrorInAnotherZoneStays() {
+        sameZone = Set.of(2);
+        start(LeaderFixture.settings(1), 2, 3);
+        publishTo(2);
+        assertThat(millisUntilEviction()).isNegative();
+    }
+
+    @Test
+    void aMirrorInTheLeadersZoneIsEvicted() {
+        sameZone = Set.of(3);
+        start(LeaderFixture.settings(1), 2, 3);
+        publishTo(2);
+        assertThat(millisUntilEviction()).isEqualTo(175);
+    }
+
+    @Test
+    void zonesDoNotMatterIfAllReplicasShareOne() {
+        sameZone = Set.of(2, 3);
+        start(LeaderFixture.settings(1), 2, 3);
+        publishTo(2);
+        assertThat(millisUntilEviction()).isEqualTo(175);
+    }
+
+    @Test
+    void aMirrorInAnotherZoneIsEvictedOnlyWhileOneThereIsAheadAndResponds() {
+        sameZone = Set.of(2);
+        start(LeaderFixture.settings(1), 2, 3, 4);
+        publishTo(2);
+        assertThat(millisUntilEviction()).isNegative();
+        leader.answer(4, 1, published, published, 0, 0);
+        isNode4Silent = true;
+        assertThat(millisUntilEviction()).isNegative();
+        isNode4Silent = false;
+        assertThat(millisUntilEviction()).isPositive();
+        assertThat(evicted).containsExactly(3);
+    }
+
+    @Test
+    void itJoinsImmediatelyWhenNoOtherZoneHasACopy() {
+        sameZone = Set.of(2);
+        start(LeaderFixture.settings(1), 2, 3, 4);
+        publishTo(2, 4);
+        assertThat(millisUntilEviction()).isPositive();
+        record(3, 1, true, false);
+        leader.answer(3, 1, published, published, 0, 0);
+        assertThat(leader.taken()).doesNotContain("join 3");
+        record(4, 1, false, false);
+        assertThat(leader.taken()).contains("join 3");
     }
 
     @Test
