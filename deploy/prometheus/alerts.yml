@@ -80,6 +80,15 @@ groups:
             Wait if the lag falls. Otherwise start nodes that are down, end alarms, which hold synchronisation up, or
             run "rabbitmqctl sync_queue".
 
+      - alert: LeveretMirrorsEvicted
+        expr: sum by (namespace, job, mirror) (increase(leveret_mirror_evictions_total[15m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has confirmed messages without waiting for the mirrors on {{ $labels.mirror }}"
+          description: >-
+            They lagged, so messages were briefly on fewer disks than the policy asks for. Look for CPU throttling, long
+            GC pauses, a slow disk or packet loss on that node. ha-min-in-sync sets how many copies a confirm needs.
+
       - alert: LeveretCommitsStalled
         expr: leveret_queue_commit_stall_seconds > 15
         for: 30s

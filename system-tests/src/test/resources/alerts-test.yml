@@ -25,6 +25,20 @@ tests:
           - {labels: '{alertname="LeveretQueuesLeaderless"}', value: 1}
           - {labels: '{alertname="LeveretLossyPromotion"}', value: 1}
           - {labels: '{alertname="LeveretQueuesIncomplete"}', value: 1}
+  - name: evictions alert once for the lagging node, and the alert ends by itself
+    interval: 1m
+    input_series:
+      - {series: 'leveret_mirror_evictions_total{job="mq",instance="a",mirror="c"}', values: 0 0 1x30}
+      - {series: 'leveret_mirror_evictions_total{job="mq",instance="b",mirror="c"}', values: 0 0 1x30}
+      - {series: 'leveret_mirror_evictions_total{job="mq",instance="a",mirror="b"}', values: 4x32}
+    promql_expr_test:
+      - expr: count by (alertname, mirror) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="LeveretMirrorsEvicted",mirror="c"}', value: 1}
+      - expr: count by (alertname, mirror) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples: []
   - name: a node waits for its cluster
     interval: 1m
     input_series:

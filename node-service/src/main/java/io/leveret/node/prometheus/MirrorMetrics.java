@@ -88,6 +88,12 @@ record MirrorMetrics(MetadataStore store, LocalReplicas replicas, PlacementCount
                         EnumSet.complementOf(EnumSet.of(Promotion.Kind.NONE)),
                         kind -> Labels.of("kind", kind.name().toLowerCase(Locale.ROOT)))
                 .counter("leveret_promotions_total", "Times that this node took over a queue", changes::promotions);
+        // A series starts at 0, or increase() would miss the first eviction.
+        out.labelled(store.cluster().nodes().keySet(), node -> Labels.of("mirror", node.value()))
+                .counter(
+                        "leveret_mirror_evictions_total",
+                        "Times that this node evicted the lagging mirrors on a node",
+                        replicas.totals()::evictions);
     }
 
     private static void queues(Scrape scrape, Exposition.Section out) {
