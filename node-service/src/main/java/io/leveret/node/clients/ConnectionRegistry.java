@@ -197,6 +197,17 @@ public final class ConnectionRegistry {
         close(each -> ids.contains(each.owner()), reason);
     }
 
+    /** Closes the connections whose clients would not notice a cancelled consumer with reply code 320. */
+    public void closeWithoutCancelNotify(String reason) {
+        for (OpenConnection each : open) {
+            each.executor().run(() -> {
+                if (each.context() != null && !each.supportsCancelNotify()) {
+                    each.force(reason);
+                }
+            });
+        }
+    }
+
     /** Closes every connection with reply code 320. The stage completes when all sockets are closed. */
     public CompletionStage<Void> closeAll(String reason) {
         CompletableFuture<?>[] gone =

@@ -44,6 +44,11 @@ public interface OpenConnection {
     /** Whether it is the replication link of another cluster. */
     boolean isReplicating();
 
+    /** Whether the client is notified when the node cancels one of its consumers. On the connection's event loop. */
+    default boolean supportsCancelNotify() {
+        return true;
+    }
+
     /** On the connection's event loop. */
     ConnectionStatistics statistics();
 

@@ -19,12 +19,14 @@ import java.util.stream.Collectors;
  * Closes the connections that have lost their vhost, their user or their exclusive queues, and those of a vhost that becomes passive.
  *
  * <p>The cluster deletes the exclusive queues of a node that it records as down. If the node was only cut off, its
- * clients are still connected, and would wait for messages of queues that are gone. Called on the thread that applies
- * metadata.
+ * clients are still connected, and would wait for messages of queues that are gone. The same holds for a client that
+ * cannot be sent a basic.cancel. Called on the thread that applies metadata.
  */
 public final class Evictions implements MetadataListener {
     private static final String GIVEN_UP =
             "the cluster lost contact with this node, and deleted the exclusive queues of its connections";
+    private static final String QUEUES_MAY_BE_GONE =
+            "the cluster lost contact with this node, and may have deleted queues that its clients consume from";
 
     private final ConnectionRegistry connections;
     private final MetadataStore store;
@@ -48,6 +50,7 @@ public final class Evictions implements MetadataListener {
         }
         if ((delta.isReload() || delta.nodes().contains(store.localNode())) && isGivenUp(image)) {
             connections.closeOwners(ownersHere(before), GIVEN_UP);
+            connections.closeWithoutCancelNotify(QUEUES_MAY_BE_GONE);
         }
         if (delta.isReload()
                 || delta.definitions().hasParameters()

@@ -11,6 +11,7 @@ import io.leveret.node.ControlFixture;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,7 +38,10 @@ class EvictionsTest {
     }
 
     private Connection connect(String vhost) throws Exception {
-        ConnectionFactory factory = new ConnectionFactory();
+        return connect(new ConnectionFactory(), vhost);
+    }
+
+    private Connection connect(ConnectionFactory factory, String vhost) throws Exception {
         factory.setHost("127.0.0.1");
         factory.setPort(node.amqpPort);
         factory.setVirtualHost(vhost);
@@ -68,6 +72,15 @@ class EvictionsTest {
         Connection again = connect("/");
         await().ignoreExceptions()
                 .until(() -> again.createChannel().queueDeclare("mine", false, true, false, null) != null);
+    }
+
+    @Test
+    void aClientThatWouldMissACancelStartsOver() throws Exception {
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setClientProperties(Map.of());
+        Connection connection = connect(factory, "/");
+        node.giveUp();
+        assertForced(connection, "may have deleted queues");
     }
 
     @Test

@@ -524,6 +524,11 @@ final class ConnectionHandler
     }
 
     @Override
+    public boolean supportsCancelNotify() {
+        return handshake.hasCapability("consumer_cancel_notify");
+    }
+
+    @Override
     public List<ChannelStatistics> channelStatistics() {
         return channels == null ? List.of() : channels.statistics(endpoints.remote());
     }

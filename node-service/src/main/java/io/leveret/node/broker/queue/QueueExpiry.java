@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueExpiry {
     /**
-     * If the queue could not be deleted, because metadata has no majority, its expiry is reported again after this
-     * time.
+     * An expiry is reported again after this time, because it may not have been confirmed.
      */
     private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -83,6 +82,22 @@ final class QueueExpiry {
             schedule(AGAIN_NANOS);
             expired.run();
         }
+    }
+
+    /** Takes the time since the last use that other nodes know of, and returns whether the queue has still expired. */
+    boolean confirm(long idleNanos) {
+        if (expiresMillis == QueueSettings.UNLIMITED || isStopped || !isUnused.getAsBoolean()) {
+            return false;
+        }
+        long now = clock.nanoTime();
+        long idle = Math.min(idleNanos, now - usedAtNanos);
+        if (idle >= expiresNanos()) {
+            return true;
+        }
+        usedAtNanos = now - idle;
+        cancel();
+        schedule(expiresNanos() - idle);
+        return false;
     }
 
     /** Nothing expires until {@link #start}. */

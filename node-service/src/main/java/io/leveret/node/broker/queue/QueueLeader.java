@@ -456,6 +456,17 @@ public final class QueueLeader {
         return countsNow();
     }
 
+    /**
+     * Checks a reported expiry against uses that this leader has not seen, and postpones it accordingly.
+     *
+     * @param idleNanos the time since the last use on any node
+     * @return whether the queue has expired
+     */
+    public boolean confirmExpiry(long idleNanos) {
+        executor.assertInside();
+        return expiry.confirm(idleNanos);
+    }
+
     private QueueCounts countsNow() {
         // This removes the no-ack deliveries of the batch from the counts.
         settled.flush();

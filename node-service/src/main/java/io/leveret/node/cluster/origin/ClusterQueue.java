@@ -31,12 +31,14 @@ final class ClusterQueue implements QueueHandle {
     private final PublisherOrigins publishers;
     private final OriginSubscriptions subscriptions;
     private final QueueQuestions questions;
+    private final LocalUsage usage;
     private final long deadlineNanos;
 
     ClusterQueue(QueueRoute route, OriginContext context, RemoteQueueService service, QueueQuestions questions) {
         this.route = route;
         this.publishers = new PublisherOrigins(route, context);
-        this.subscriptions = new OriginSubscriptions(route, context, service);
+        this.usage = new LocalUsage(context.clock);
+        this.subscriptions = new OriginSubscriptions(route, context, service, usage);
         this.questions = questions;
         this.deadlineNanos = context.publishDeadlineNanos;
     }
@@ -53,6 +55,10 @@ final class ClusterQueue implements QueueHandle {
 
     QueueRoute route() {
         return route;
+    }
+
+    LocalUsage usage() {
+        return usage;
     }
 
     // ---- metadata and links, on the thread that reports the change
@@ -126,14 +132,14 @@ final class ClusterQueue implements QueueHandle {
 
     @Override
     public CompletionStage<Long> get(Subscription passive) {
-        return subscriptions.get((OriginSubscription) passive);
+        return usage.track(() -> subscriptions.get((OriginSubscription) passive));
     }
 
     // ---- questions to the leader
 
     @Override
     public CompletionStage<QueueCounts> counts() {
-        return questions.ask(route, new QueueQuestion.Counts(), deadlineNanos);
+        return usage.track(() -> questions.ask(route, new QueueQuestion.Counts(), deadlineNanos));
     }
 
     @Override

@@ -59,11 +59,12 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         this.context = new OriginContext(
                 store, dependencies.replicas(), transport, dependencies.clock(), dependencies.publishDeadlineNanos());
         this.service = new RemoteQueueService(context, this::toLocalOrigin);
-        this.questions = new QueueQuestions(context, dependencies.executor());
+        this.questions = new QueueQuestions(context, dependencies.executor(), this::usage);
         transport.listen(new Links());
         transport.register(PeerServiceId.QUEUE_CLIENTS, service);
         transport.listen(service);
         dependencies.replicas().answerThrough(this::toOrigin);
+        dependencies.replicas().queryUsageThrough(questions.usage());
         store.addEarlyListener(this::addNew);
         store.addListener(this::changed);
         ClusterImage image = store.cluster();
@@ -104,6 +105,11 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         return questions
                 .ask(queue.route(), new QueueQuestion.Counts(), READY_NANOS_MAX)
                 .handle((counts, failure) -> null);
+    }
+
+    private @Nullable LocalUsage usage(long incarnation) {
+        ClusterQueue queue = byIncarnation.get(incarnation);
+        return queue == null ? null : queue.usage();
     }
 
     private boolean isLedHere(ClusterQueue queue) {

@@ -40,6 +40,9 @@ interface LeaderSession {
     /** Ends the session. The leader requeues unsettled deliveries. */
     void close();
 
+    /** Announces that the consumer is about to leave only because its node has no majority. */
+    void interrupt();
+
     /** Whether the leader is on another node, and must be told when the subscriber cannot take more. */
     boolean isRemote();
 }

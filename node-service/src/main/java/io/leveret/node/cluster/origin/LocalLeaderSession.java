@@ -143,6 +143,16 @@ final class LocalLeaderSession implements LeaderSession, Subscriber {
     }
 
     @Override
+    public void interrupt() {
+        toLeader(() -> {
+            Leadership leadership = replica.leading(epoch);
+            if (leadership != null) {
+                leadership.onConsumerInterrupted();
+            }
+        });
+    }
+
+    @Override
     public boolean isRemote() {
         return false;
     }

@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 
 /** What the origins of all queues on this node share. Any thread. */
 final class OriginContext {
+    final MetadataStore store;
     final LocalReplicas replicas;
     final PeerTransport transport;
     final NodeClock clock;
     /** How long a publish may wait for a leader and its answer. */
     final long publishDeadlineNanos;
 
-    private final MetadataStore store;
     private volatile NodeNumbers numbers;
 
     OriginContext(

@@ -37,6 +37,9 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         /** A get waits for a leader: calls {@link #unavailable} when the publish deadline has passed. */
         void awaitLeader(OriginSubscription subscription);
 
+        /** A consumer was cancelled or has ended. Called once, before its session is notified. */
+        void onConsumerGone(@Nullable LeaderSession session);
+
         /** The subscription ended. */
         void forget(OriginSubscription subscription);
     }
@@ -71,6 +74,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     private int limit;
     private boolean isPaused;
     private boolean isCancelled;
+    private boolean isConsumer;
     private boolean isHeldBack;
     /**
      * The message ids of unsettled deliveries, by the numbers that the subscriber sees. Those of earlier sessions are
@@ -88,6 +92,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         this.queue = queue;
         this.subscriber = subscriber;
         this.options = options;
+        this.isConsumer = !options.isPassive();
         Object asked = options.arguments().get("x-cancel-on-ha-failover");
         this.isToldOfNewLeader = Boolean.TRUE.equals(asked);
     }
@@ -208,6 +213,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
 
     /** Ends the subscription, and its session at both ends. */
     private void end() {
+        stopConsuming();
         LeaderSession last = session;
         state = State.ENDED;
         identifying.complete(null);
@@ -218,6 +224,13 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         owner.forget(this);
         for (Get each = gets.poll(); each != null; each = gets.poll()) {
             each.answer().completeExceptionally(queue.unavailable());
+        }
+    }
+
+    private void stopConsuming() {
+        if (isConsumer) {
+            isConsumer = false;
+            owner.onConsumerGone(session);
         }
     }
 
@@ -401,6 +414,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
 
     @Override
     public void cancel() {
+        stopConsuming();
         isCancelled = true;
         if (session != null) {
             session.cancel(shown - base);

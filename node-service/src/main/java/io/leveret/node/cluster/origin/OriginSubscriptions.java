@@ -3,6 +3,8 @@ package io.leveret.node.cluster.origin;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.broker.queue.SubscriptionOptions;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.runtime.Cancellable;
@@ -13,6 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All subscriptions of this node to one queue, and their sessions with its leader. Any thread may call; each
@@ -27,21 +30,26 @@ final class OriginSubscriptions implements OriginSubscription.Owner {
     private final QueueRoute queue;
     private final OriginContext context;
     private final RemoteQueueService service;
+    private final LocalUsage usage;
     /** Each new leader gets them in the order in which they were made: the first may be the single active consumer. */
     private final Set<OriginSubscription> subscriptions =
             new ConcurrentSkipListSet<>(Comparator.comparingLong(OriginSubscription::serial));
 
     private final AtomicLong serials = new AtomicLong();
 
-    OriginSubscriptions(QueueRoute queue, OriginContext context, RemoteQueueService service) {
+    OriginSubscriptions(QueueRoute queue, OriginContext context, RemoteQueueService service, LocalUsage usage) {
         this.queue = queue;
         this.context = context;
         this.service = service;
+        this.usage = usage;
     }
 
     CompletionStage<Subscription> subscribe(Subscriber subscriber, SubscriptionOptions options) {
         OriginSubscription subscription =
                 new OriginSubscription(queue, this, subscriber, options, serials.incrementAndGet());
+        if (!options.isPassive()) {
+            usage.addConsumer();
+        }
         subscriptions.add(subscription);
         subscriber.executor().run(() -> {
             connect(subscription);
@@ -144,6 +152,17 @@ final class OriginSubscriptions implements OriginSubscription.Owner {
     @Override
     public void retry(OriginSubscription subscription) {
         subscription.subscriber().executor().schedule(() -> connect(subscription), RETRY_NANOS);
+    }
+
+    @Override
+    public void onConsumerGone(@Nullable LeaderSession session) {
+        boolean isInterrupted = !context.store.hasMajority();
+        usage.removeConsumer(isInterrupted);
+        if (isInterrupted
+                && session != null
+                && (!session.isRemote() || new FeatureFlags(context.store.cluster()).isEnabled(Feature.QUEUE_USAGE))) {
+            session.interrupt();
+        }
     }
 
     @Override

@@ -98,6 +98,8 @@ final class PeerConsumer implements Subscriber {
             case RemoteFrame.CANCEL:
                 long seen = in.getLong();
                 return whileOpen(it -> it.cancel(seen));
+            case RemoteFrame.INTERRUPT:
+                return this::interrupt;
             case RemoteFrame.CLOSE:
                 return this::close;
             default:
@@ -117,6 +119,13 @@ final class PeerConsumer implements Subscriber {
         Leadership leadership = replica.leading(epoch);
         if (leadership != null) {
             leadership.queue().get(open).thenAccept(remaining -> send(RemoteFrame.got(session, request, remaining)));
+        }
+    }
+
+    private void interrupt() {
+        Leadership leadership = replica.leading(epoch);
+        if (leadership != null) {
+            leadership.onConsumerInterrupted();
         }
     }
 

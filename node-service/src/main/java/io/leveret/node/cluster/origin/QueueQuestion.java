@@ -22,7 +22,7 @@ sealed interface QueueQuestion<T> {
     T ask(QueueLeader leader);
 
     /**
-     * Whether the question counts as a use of the queue. If so, it gets no answer while an auto-delete queue is being
+     * Whether the question counts as a use of the queue. If so, it gets no answer while an unused queue is being
      * deleted.
      */
     default boolean isUse() {
@@ -30,6 +30,15 @@ sealed interface QueueQuestion<T> {
     }
 
     byte number();
+
+    /** Encodes the question for the leader of this epoch. */
+    default ByteBuffer request(long incarnation, long epoch) {
+        return ByteBuffer.allocate(17)
+                .put(number())
+                .putLong(incarnation)
+                .putLong(epoch)
+                .flip();
+    }
 
     ByteBuffer write(T answer);
 

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,11 +35,18 @@ final class QueueQuestions {
     private final OriginContext context;
     private final PeerRequests requests;
     private final SerialExecutor executor;
+    private final UsageQueries usage;
 
-    QueueQuestions(OriginContext context, SerialExecutor executor) {
+    QueueQuestions(OriginContext context, SerialExecutor executor, LongFunction<@Nullable LocalUsage> localUsage) {
         this.context = context;
         this.executor = executor;
         this.requests = PeerRequests.register(context.transport, PeerServiceId.QUEUE_QUESTIONS, executor, this::asked);
+        this.usage = new UsageQueries(context, executor, requests, localUsage);
+    }
+
+    /** The queries of leaders to all nodes, which share the link service. */
+    UsageQueries usage() {
+        return usage;
     }
 
     /** Any thread. The stage fails with {@link QueueUnavailableException} when there is no answer within the time. */
@@ -83,11 +91,7 @@ final class QueueQuestions {
         }
 
         private void ask(NodeName leader, long epoch, long timeNanos) {
-            ByteBuffer payload = ByteBuffer.allocate(17)
-                    .put(question.number())
-                    .putLong(queue.incarnation())
-                    .putLong(epoch)
-                    .flip();
+            ByteBuffer payload = question.request(queue.incarnation(), epoch);
             requests.ask(leader, payload, timeNanos).thenAccept(answer -> {
                 if (answer instanceof PeerAnswer.Answered answered) {
                     result.complete(question.read(answered.payload()));
@@ -140,7 +144,11 @@ final class QueueQuestions {
     }
 
     private CompletionStage<ByteBuffer> asked(NodeName asker, ByteBuffer payload) {
-        QueueQuestion<?> question = QueueQuestion.of(payload.get());
+        byte kind = payload.get();
+        if (kind == UsageQueries.KIND) {
+            return CompletableFuture.completedFuture(usage.respond(payload));
+        }
+        QueueQuestion<?> question = QueueQuestion.of(kind);
         return answered(payload.getLong(), payload.getLong(), question);
     }
 

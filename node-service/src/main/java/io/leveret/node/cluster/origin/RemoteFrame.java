@@ -30,6 +30,8 @@ final class RemoteFrame {
     static final byte IDENTIFY = 10;
 
     static final byte LIMIT = 11;
+    /** See {@link LeaderSession#interrupt}. */
+    static final byte INTERRUPT = 12;
 
     static final byte SUBSCRIBED = 33;
     static final byte REFUSED = 34;

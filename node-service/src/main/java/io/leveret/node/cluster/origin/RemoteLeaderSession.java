@@ -120,6 +120,11 @@ final class RemoteLeaderSession implements LeaderSession {
     }
 
     @Override
+    public void interrupt() {
+        send(RemoteFrame.plain(RemoteFrame.INTERRUPT, number));
+    }
+
+    @Override
     public boolean isRemote() {
         return true;
     }

@@ -69,6 +69,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
     private final MirrorStreams streams;
     private final BackfillReader backfill;
     private final ServedQueue served;
+    private final QueueDeleter deleter;
     private final AutoDelete autoDelete;
     private final LostBodies lost;
     private final CommitWatch commits;
@@ -85,7 +86,6 @@ public final class Leadership implements LeaderOutput, QueueEnd {
     private @Nullable ConfirmTrace trace;
 
     private boolean isEnded;
-    private boolean isEnding;
     private boolean isConsumerLost;
 
     Leadership(ReplicaParts replica, ReplicaSet placement, QueuePolicy policy) {
@@ -134,12 +134,14 @@ public final class Leadership implements LeaderOutput, QueueEnd {
                 policy.mode(),
                 PlannedMove.USUAL,
                 () -> context.deliveredAtStop.isNoted(replica.generation()));
+        this.deleter = new QueueDeleter(replica, queue, placement.epoch());
+        // Only the first epoch of a queue is open before its leader has started.
         this.autoDelete = new AutoDelete(
                 replica.executor(),
                 policy.mode(),
                 context.settings.autoDeleteGraceNanos(),
-                () -> !queue.statistics().consumers().isEmpty(),
-                this::delete);
+                placement.isOpened(),
+                deleter);
         this.lateFlush = disk.loop().soon().task(replica.executor().contained(this::flushLate));
         this.lagCheck = disk.loop().lagChecks().task(replica.executor().contained(this::checkLag));
     }
@@ -389,6 +391,8 @@ public final class Leadership implements LeaderOutput, QueueEnd {
         if (trace != null) {
             trace.end();
         }
+        autoDelete.cancel();
+        deleter.close();
         restores.end();
         lost.close();
         windows.close();
@@ -402,9 +406,9 @@ public final class Leadership implements LeaderOutput, QueueEnd {
         end();
     }
 
-    /** Whether this leader has proposed to delete the queue, because an auto-delete queue lost its last consumer. */
+    /** Whether this leader has proposed to delete the unused queue, or is about to. */
     public boolean isEnding() {
-        return isEnding;
+        return deleter.isDeleting() || autoDelete.isDeciding();
     }
 
     /**
@@ -412,9 +416,15 @@ public final class Leadership implements LeaderOutput, QueueEnd {
      * auto-delete queue waits for it.
      */
     public void closeLost(LeaderSubscription consumer) {
+        autoDelete.onConsumerLost();
         isConsumerLost = true;
         consumer.close();
         isConsumerLost = false;
+    }
+
+    /** A consumer is about to leave because its node has no majority. Its client may return. */
+    public void onConsumerInterrupted() {
+        autoDelete.onConsumerLost();
     }
 
     @Override
@@ -424,15 +434,9 @@ public final class Leadership implements LeaderOutput, QueueEnd {
         }
     }
 
-    private void delete() {
-        isEnding = true;
-        context.proposals.delete(replica.incarnation(), core.epoch());
-    }
-
     @Override
     public void expired() {
-        LOG.info("deleting queue {}: it was unused for longer than its expiry (x-expires)", replica.name());
-        context.proposals.expire(replica.incarnation(), core.epoch());
+        deleter.onExpired();
     }
 
     // ---- LeaderOutput

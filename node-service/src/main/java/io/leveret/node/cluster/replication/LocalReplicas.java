@@ -107,6 +107,7 @@ public final class LocalReplicas {
         transport.register(PeerServiceId.REPLICAS, service);
         transport.listen(service);
         journal.addDurableListener(position -> loops.forEach(ReplicaLoop::durable));
+        store.addListener(context.deletions); // first, because a deletion ends the leadership that expects it
         store.addListener(this::changed);
         store.addMajorityListener(new Pausing());
         DepartedNodes.watch(store, transport);
@@ -197,9 +198,19 @@ public final class LocalReplicas {
         context.deadLetters(sinks);
     }
 
+    /** Sets whom leaders ask before they delete an unused queue. Called once, before {@link #start}. */
+    public void queryUsageThrough(UsageSource source) {
+        context.usage(source);
+    }
+
     /** The local replica of a queue, or null. Any thread. */
     public @Nullable LocalReplica replica(long incarnation) {
         return replicas.find(incarnation);
+    }
+
+    /** See {@link ReplicationSettings#autoDeleteGraceNanos}. */
+    public long autoDeleteGraceNanos() {
+        return context.settings.autoDeleteGraceNanos();
     }
 
     /** The memory that the bodies of all queues take. */

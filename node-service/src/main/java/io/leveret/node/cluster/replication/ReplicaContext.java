@@ -8,7 +8,9 @@ import io.leveret.node.cluster.peer.PeerTransport;
 import io.leveret.node.cluster.replication.core.MirrorEviction;
 import io.leveret.node.journal.Journal;
 import io.leveret.node.runtime.NodeClock;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** What all replicas of a node share. Any thread. */
 final class ReplicaContext {
@@ -25,6 +27,7 @@ final class ReplicaContext {
     final LostMessages lost = new LostMessages();
     final DeliveredAtStop deliveredAtStop = new DeliveredAtStop();
     final FoundMessages found = new FoundMessages();
+    final DeletionLog deletions;
     final UnansweredBytes unanswered;
     /** Null if mirrors always get their deadline. */
     final @Nullable MirrorEviction eviction;
@@ -40,6 +43,9 @@ final class ReplicaContext {
 
     /** Set once by {@link LocalReplicas#answerThrough}. */
     private volatile OriginSink origins = (incarnation, from, message) -> {};
+
+    /** Set once by {@link LocalReplicas#queryUsageThrough}. */
+    private volatile UsageSource usage = incarnation -> CompletableFuture.completedFuture(UsageSource.UNKNOWN);
 
     ReplicaContext(
             MetadataStore store,
@@ -61,6 +67,8 @@ final class ReplicaContext {
         this.rescue = rescue;
         this.rebuilds = rebuilds;
         this.numbers = NodeNumbers.of(store.cluster());
+        this.deletions =
+                new DeletionLog(store.localNode(), store.boot(), LoggerFactory.getLogger(DeletionLog.class)::warn);
         this.unanswered = new UnansweredBytes(clock::nanoTime);
         this.eviction = settings.mirrorLagNanos() == 0
                 ? null
@@ -115,6 +123,14 @@ final class ReplicaContext {
 
     void origins(OriginSink sink) {
         origins = sink;
+    }
+
+    UsageSource usage() {
+        return usage;
+    }
+
+    void usage(UsageSource source) {
+        usage = source;
     }
 
     /** The open link to a node, or null. */

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * @param bodyBytesMax how much memory the bodies of all queues may take
  * @param tickNanos the interval at which replicas check their time-outs
  * @param faultPauseNanos how long a replica stays out of service after a fault; each further fault doubles it
- * @param autoDeleteGraceNanos how long an auto-delete queue waits for its consumers after a switchover or a promotion
+ * @param autoDeleteGraceNanos how long an auto-delete queue waits for its consumers after a switchover, a promotion or a pause
  */
 public record ReplicationSettings(
         long mirrorDeadlineNanos,

@@ -68,6 +68,24 @@ class QueueExpiryTest {
     }
 
     @Test
+    void aUseOnAnotherNodePostponesTheExpiry() {
+        expectExpiryIn(EXPIRES_MILLIS);
+        queue.inside(() -> assertThat(queue.leader.confirmExpiry(700_000_000)).isFalse());
+        queue.expired = 0;
+        expectExpiryIn(300);
+        queue.inside(
+                () -> assertThat(queue.leader.confirmExpiry(Long.MAX_VALUE)).isTrue());
+    }
+
+    @Test
+    void aUseDuringTheCheckRefutesTheExpiry() {
+        expectExpiryIn(EXPIRES_MILLIS);
+        queue.inside(() -> queue.leader.counts());
+        queue.inside(
+                () -> assertThat(queue.leader.confirmExpiry(Long.MAX_VALUE)).isFalse());
+    }
+
+    @Test
     void aPolicyCanSetAndRemoveTheExpiry() {
         queue.configure(Map.of());
         queue.loop.advanceMillis(10_000);

@@ -80,6 +80,7 @@ public final class SharedMetadata {
         private volatile CompletableFuture<Boolean> lease = CompletableFuture.completedFuture(true);
         private volatile boolean isCutOff;
         private volatile boolean isClosed;
+        private volatile boolean hasMajority = true;
 
         private Node(NodeName name, long boot, UUID storeId, ClusterImage image) {
             this.name = name;
@@ -192,6 +193,7 @@ public final class SharedMetadata {
 
         /** Tells this node that it has lost or regained its majority. */
         public void majority(boolean isThere) {
+            hasMajority = isThere;
             for (MajorityListener each : majorityListeners) {
                 if (isThere) {
                     each.majorityBack();
@@ -238,7 +240,7 @@ public final class SharedMetadata {
 
         @Override
         public boolean hasMajority() {
-            return true;
+            return hasMajority;
         }
 
         @Override

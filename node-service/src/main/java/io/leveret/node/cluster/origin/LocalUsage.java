@@ -1,0 +1,63 @@
+package io.leveret.node.cluster.origin;
+
+import io.leveret.node.cluster.replication.UsageSource;
+import io.leveret.node.runtime.NodeClock;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Tracks how the clients of this node use one queue, whether or not they reach its leader. Thread-safe. */
+final class LocalUsage {
+    private final NodeClock clock;
+    private int consumers;
+    private int requests;
+    private boolean wasInterrupted;
+    private boolean wasUsed;
+    private long lastUsedNanos;
+
+    LocalUsage(NodeClock clock) {
+        this.clock = clock;
+    }
+
+    synchronized void addConsumer() {
+        consumers++;
+    }
+
+    /** @param isInterrupted whether this node has disconnected the consumer, because it has no majority */
+    synchronized void removeConsumer(boolean isInterrupted) {
+        wasInterrupted = isInterrupted;
+        consumers--;
+        touch();
+    }
+
+    /** Runs a get or a declaration, which counts as a use until it completes. */
+    <T> CompletionStage<T> track(Supplier<CompletionStage<T>> request) {
+        countRequest(1);
+        CompletionStage<T> result = request.get();
+        result.whenComplete((value, failure) -> countRequest(-1));
+        return result;
+    }
+
+    private synchronized void countRequest(int delta) {
+        requests += delta;
+        touch();
+    }
+
+    private void touch() {
+        wasUsed = true;
+        lastUsedNanos = clock.nanoTime();
+    }
+
+    /**
+     * See {@link UsageSource#idleNanos}.
+     *
+     * @param countsInterrupted whether a consumer that a pause has disconnected may still return
+     */
+    synchronized long idleNanos(boolean countsInterrupted) {
+        if (consumers > 0 || (wasInterrupted && countsInterrupted)) {
+            return UsageSource.CONSUMED;
+        } else if (requests > 0) {
+            return 0;
+        }
+        return wasUsed ? clock.nanoTime() - lastUsedNanos : Long.MAX_VALUE;
+    }
+}

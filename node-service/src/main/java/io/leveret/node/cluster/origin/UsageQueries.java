@@ -1,0 +1,200 @@
+package io.leveret.node.cluster.origin;
+
+import io.leveret.model.NodeName;
+import io.leveret.node.cluster.metadata.ClusterDelta;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.cluster.metadata.MajorityListener;
+import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.peer.PeerAnswer;
+import io.leveret.node.cluster.peer.PeerRequests;
+import io.leveret.node.cluster.replication.UsageSource;
+import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.SerialExecutor;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks every live data node how its clients use a queue, and responds to such queries. Nothing is known of the clients of a
+ * node that has gone down or restarted, so that moment counts as a use of every queue.
+ *
+ * <p>Owned by one executor; {@link #idleNanos} and {@link #respond} are thread-safe. Bound: one round of {@link #MAX_QUEUES}
+ * queries is in flight, however many queues expire while a node is silent.
+ */
+final class UsageQueries implements UsageSource, MajorityListener {
+    /** The kind of the request, among those of {@link QueueQuestion}. */
+    static final byte KIND = 5;
+
+    private static final int MAX_QUEUES = 4096;
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /** How long a responsive node of an older release gets to subscribe its consumers again. */
+    private static final long RESUBSCRIBE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private record Query(long incarnation, CompletableFuture<Long> result) {}
+
+    private final MetadataStore store;
+    private final NodeClock clock;
+    private final SerialExecutor executor;
+    private final PeerRequests requests;
+    private final LongFunction<@Nullable LocalUsage> localUsage;
+    private final long graceNanos;
+    private final StallDetector stalls;
+    private final ArrayDeque<Query> waiting = new ArrayDeque<>();
+    private boolean isRoundInFlight;
+    private volatile @Nullable Long lastDepartureNanos;
+    /** When this node last regained its majority; null while it has none. */
+    private volatile @Nullable Long resumedNanos;
+
+    /** @param localUsage by incarnation; null for a queue that this node does not know */
+    UsageQueries(
+            OriginContext context,
+            SerialExecutor executor,
+            PeerRequests requests,
+            LongFunction<@Nullable LocalUsage> localUsage) {
+        this.store = context.store;
+        this.clock = context.clock;
+        this.graceNanos = context.replicas.autoDeleteGraceNanos();
+        this.executor = executor;
+        this.requests = requests;
+        this.localUsage = localUsage;
+        this.stalls = new StallDetector(executor, clock);
+        store.addEarlyListener(this::beforeChange);
+        this.resumedNanos = clock.nanoTime();
+        store.addMajorityListener(this);
+    }
+
+    @Override
+    public void majorityLost() {
+        resumedNanos = null;
+    }
+
+    @Override
+    public void majorityBack() {
+        resumedNanos = clock.nanoTime();
+    }
+
+    /** Runs while the store still shows the previous image, so no round omits a node before its departure is recorded. */
+    private void beforeChange(ClusterDelta delta, ClusterImage next) {
+        if (!delta.isReload() && delta.nodes().isEmpty()) {
+            return;
+        }
+        for (ClusterNode before : peers(store.cluster())) {
+            ClusterNode after = next.node(before.name());
+            if (after == null || !after.isLive() || after.boot() != before.boot()) {
+                lastDepartureNanos = clock.nanoTime();
+            }
+        }
+    }
+
+    private List<ClusterNode> peers(ClusterImage image) {
+        return image.nodes().values().stream()
+                .filter(each ->
+                        each.isLive() && !each.isWitness() && !each.name().equals(store.localNode()))
+                .toList();
+    }
+
+    @Override
+    public CompletionStage<Long> idleNanos(long incarnation) {
+        Query query = new Query(incarnation, new CompletableFuture<>());
+        executor.execute(() -> {
+            waiting.add(query);
+            startRound();
+        });
+        return query.result();
+    }
+
+    private void startRound() {
+        if (isRoundInFlight || waiting.isEmpty()) {
+            return;
+        }
+        isRoundInFlight = true;
+        List<Query> round = new ArrayList<>();
+        while (!waiting.isEmpty() && round.size() < MAX_QUEUES) {
+            round.add(waiting.remove());
+        }
+        ClusterImage image = store.cluster();
+        boolean isSupported = new FeatureFlags(image).isEnabled(Feature.QUEUE_USAGE);
+        long[] idle = new long[round.size()];
+        Arrays.fill(idle, Long.MAX_VALUE);
+        CompletableFuture<?>[] responses = peers(image).stream()
+                .map(each -> isSupported ? query(each.name(), round, idle) : awaitResubscription(each.name(), idle))
+                .map(CompletionStage::toCompletableFuture)
+                .toArray(CompletableFuture[]::new);
+        CompletableFuture.allOf(responses)
+                .whenCompleteAsync((nothing, failure) -> finishRound(round, idle, failure == null), executor);
+    }
+
+    private CompletionStage<Void> query(NodeName node, List<Query> round, long[] idle) {
+        ByteBuffer request = ByteBuffer.allocate(1 + Long.BYTES * round.size()).put(KIND);
+        round.forEach(each -> request.putLong(each.incarnation()));
+        return requests.ask(node, request.flip(), TIMEOUT_NANOS).thenAccept(response -> {
+            for (int i = 0; i < idle.length; i++) {
+                idle[i] = Math.min(
+                        idle[i],
+                        response instanceof PeerAnswer.Answered answered
+                                ? answered.payload().getLong()
+                                : UNKNOWN);
+            }
+        });
+    }
+
+    /** An older release cannot be asked. If it responds twice, some time apart, the leader has seen its consumers by then. */
+    private CompletionStage<Void> awaitResubscription(NodeName node, long[] idle) {
+        CompletableFuture<Boolean> isResponsive = new CompletableFuture<>();
+        ping(node)
+                .thenAccept(first -> executor.schedule(
+                        () -> ping(node).thenAccept(second -> isResponsive.complete(first && second)),
+                        RESUBSCRIBE_NANOS));
+        return isResponsive.thenAccept(responded -> {
+            if (!responded) {
+                Arrays.fill(idle, UNKNOWN);
+            }
+        });
+    }
+
+    /** Every release refuses a question about incarnation 0. */
+    private CompletionStage<Boolean> ping(NodeName node) {
+        return requests.ask(node, new QueueQuestion.Statistics().request(0, 0), TIMEOUT_NANOS)
+                .thenApply(PeerAnswer.Refused.class::isInstance);
+    }
+
+    private void finishRound(List<Query> round, long[] idle, boolean isValid) {
+        Long departure = lastDepartureNanos;
+        long max = departure == null ? Long.MAX_VALUE : clock.nanoTime() - departure;
+        for (int i = 0; i < idle.length; i++) {
+            Query query = round.get(i);
+            query.result().complete(isValid ? Math.min(Math.min(idle[i], max), local(query.incarnation())) : UNKNOWN);
+        }
+        isRoundInFlight = false;
+        startRound();
+    }
+
+    /** Responds to another node's query, whose kind has been read. */
+    ByteBuffer respond(ByteBuffer request) {
+        ByteBuffer response = ByteBuffer.allocate(request.remaining());
+        while (request.hasRemaining()) {
+            long incarnation = request.getLong();
+            response.putLong(local(incarnation));
+        }
+        return response.flip();
+    }
+
+    /** A paused node has closed the connections of its clients, and a resumed one may not have read them yet. */
+    private long local(long incarnation) {
+        LocalUsage usage = localUsage.apply(incarnation);
+        Long resumed = resumedNanos;
+        boolean isWithinGrace = resumed == null || clock.nanoTime() - resumed < graceNanos;
+        long idle = usage == null ? Long.MAX_VALUE : usage.idleNanos(isWithinGrace);
+        return store.hasMajority() && !stalls.isRecovering() ? idle : Math.min(idle, UNKNOWN);
+    }
+}

@@ -1,0 +1,144 @@
+package io.leveret.node.cluster.replication;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
+import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.cluster.metadata.ClusterDelta;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.MetadataListener;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Logs the queues and exchanges that were deleted with a node, on every running node, and those that followed later, on the
+ * queue's leader. The log's encoder replaces control characters in names. Thread-safe. Bound: one line for each command, with
+ * {@link #MAX_NAMES} queues and as many exchanges.
+ */
+final class DeletionLog implements MetadataListener {
+    static final int MAX_NAMES = 20;
+
+    /** Why a leader on this node has proposed a deletion. */
+    enum Cause {
+        CONSUMERS_LOST,
+        EXPIRED
+    }
+
+    private final NodeName self;
+    private final long boot;
+    private final Consumer<String> log;
+    /** By incarnation. */
+    private final Map<Long, Cause> expected = new ConcurrentHashMap<>();
+
+    DeletionLog(NodeName self, long boot, Consumer<String> log) {
+        this.self = self;
+        this.boot = boot;
+        this.log = log;
+    }
+
+    void expect(long incarnation, Cause cause) {
+        expected.put(incarnation, cause);
+    }
+
+    /** Must be called when the leadership ends. */
+    void cancel(long incarnation) {
+        expected.remove(incarnation);
+    }
+
+    @Override
+    public void changed(ClusterDelta delta, ClusterImage image) {
+        List<QueueDefinition> queues = delta.definitions().queuesDeleted();
+        List<ExchangeDefinition> exchanges = delta.definitions().exchangesDeleted();
+        if ((queues.isEmpty() && exchanges.isEmpty()) || isReplay(image)) {
+            return;
+        }
+        if (!delta.nodes().isEmpty()) {
+            write(describeNodes(delta, image), queues, exchanges);
+            return;
+        }
+        Set<QueueName> orphaned = deletedBy(Cause.CONSUMERS_LOST, delta);
+        if (!orphaned.isEmpty()) {
+            write(
+                    "consumers were lost in a node failure or partition, and none has returned",
+                    queues.stream()
+                            .filter(each -> orphaned.contains(each.name()))
+                            .toList(),
+                    exchanges);
+        } else if (!exchanges.isEmpty() && !deletedBy(Cause.EXPIRED, delta).isEmpty()) {
+            write("the last bound queues have expired", List.of(), exchanges);
+        }
+    }
+
+    /** A starting node replays entries from before its boot. */
+    private boolean isReplay(ClusterImage image) {
+        ClusterNode own = image.node(self);
+        return own == null || own.boot() != boot;
+    }
+
+    private Set<QueueName> deletedBy(Cause cause, ClusterDelta delta) {
+        Set<QueueName> names = new HashSet<>();
+        for (ClusterDelta.PlacementChange each : delta.placements()) {
+            if (each.after() == null && expected.get(each.incarnation()) == cause) {
+                names.add(each.queue());
+            }
+        }
+        return names;
+    }
+
+    private static String describeNodes(ClusterDelta delta, ClusterImage image) {
+        return delta.nodes().stream()
+                .sorted()
+                .map(each -> "node " + each + " " + describe(image.node(each)))
+                .collect(Collectors.joining(" and "));
+    }
+
+    private static String describe(@Nullable ClusterNode node) {
+        if (node == null) {
+            return "was removed";
+        }
+        return node.isLive() ? "has restarted" : "is down";
+    }
+
+    private void write(String cause, List<QueueDefinition> queues, List<ExchangeDefinition> exchanges) {
+        // Exclusive queues are many, and least likely to be missed.
+        List<QueueDefinition> sorted = queues.stream()
+                .sorted(Comparator.comparing(QueueDefinition::isExclusive))
+                .toList();
+        log.accept(Stream.of(
+                        list("queue", sorted, each -> each.name() + " (" + kind(each) + ")"),
+                        list("exchange", exchanges, each -> each.name() + " (" + kind(each) + ")"))
+                .filter(each -> !each.isEmpty())
+                .collect(Collectors.joining("; and ", cause + ", which deleted ", "")));
+    }
+
+    private static <T> String list(String noun, List<T> all, Function<T, String> format) {
+        if (all.isEmpty()) {
+            return "";
+        }
+        return all.size() + " " + noun + (all.size() == 1 ? ": " : "s: ")
+                + all.stream().limit(MAX_NAMES).map(format).collect(Collectors.joining(", "))
+                + (all.size() > MAX_NAMES ? ", and " + (all.size() - MAX_NAMES) + " more" : "");
+    }
+
+    private static String kind(QueueDefinition queue) {
+        return queue.isExclusive() ? "exclusive" : kind(queue.isDurable(), queue.isAutoDelete());
+    }
+
+    private static String kind(ExchangeDefinition exchange) {
+        return kind(exchange.isDurable(), exchange.isAutoDelete());
+    }
+
+    private static String kind(boolean isDurable, boolean isAutoDelete) {
+        return (isDurable ? "durable" : "non-durable") + (isAutoDelete ? ", auto-delete" : "");
+    }
+}

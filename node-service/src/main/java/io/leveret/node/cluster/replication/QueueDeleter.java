@@ -1,0 +1,84 @@
+package io.leveret.node.cluster.replication;
+
+import io.leveret.node.broker.queue.QueueLeader;
+import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes the queue of one leadership when it has expired, or when {@link AutoDelete} says so. A queue expires only when every
+ * live node has confirmed that its clients did not use it. Owned by the queue's executor.
+ */
+final class QueueDeleter implements AutoDelete.Host {
+    private static final Logger LOG = LoggerFactory.getLogger(QueueDeleter.class);
+
+    private final ReplicaParts replica;
+    private final ReplicaContext context;
+    private final QueueLeader queue;
+    private final long epoch;
+    private boolean isCheckingExpiry;
+    private boolean isDeleting;
+    private boolean isClosed;
+
+    QueueDeleter(ReplicaParts replica, QueueLeader queue, long epoch) {
+        this.replica = replica;
+        this.context = replica.context();
+        this.queue = queue;
+        this.epoch = epoch;
+    }
+
+    /** Whether the deletion has been proposed. */
+    boolean isDeleting() {
+        return isDeleting;
+    }
+
+    /** The leader has seen no use for the expiry time. */
+    void onExpired() {
+        if (isCheckingExpiry || isDeleting) {
+            return;
+        }
+        isCheckingExpiry = true;
+        queryUsage(idleNanos -> {
+            isCheckingExpiry = false;
+            if (idleNanos != UsageSource.UNKNOWN && queue.confirmExpiry(Math.max(0, idleNanos))) {
+                LOG.info("deleting queue {}: it was unused for longer than its expiry (x-expires)", replica.name());
+                context.deletions.expect(replica.incarnation(), DeletionLog.Cause.EXPIRED);
+                propose();
+            }
+        });
+    }
+
+    @Override
+    public boolean hasConsumers() {
+        return !queue.statistics().consumers().isEmpty();
+    }
+
+    @Override
+    public void queryUsage(LongConsumer callback) {
+        context.usage()
+                .idleNanos(replica.incarnation())
+                .thenAccept(idleNanos -> replica.executor().execute(() -> {
+                    if (!isClosed) {
+                        callback.accept(idleNanos);
+                    }
+                }));
+    }
+
+    @Override
+    public void delete(boolean hasWaited) {
+        if (hasWaited) {
+            context.deletions.expect(replica.incarnation(), DeletionLog.Cause.CONSUMERS_LOST);
+        }
+        propose();
+    }
+
+    private void propose() {
+        isDeleting = true;
+        context.proposals.delete(replica.incarnation(), epoch);
+    }
+
+    void close() {
+        isClosed = true;
+        context.deletions.cancel(replica.incarnation());
+    }
+}

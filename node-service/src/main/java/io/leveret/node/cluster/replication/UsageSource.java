@@ -1,0 +1,19 @@
+package io.leveret.node.cluster.replication;
+
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Reports how the clients of all live nodes use a queue. Its leader cannot know that: it does not see the consumers and
+ * requests of a node that is silent, unreachable or still subscribed to an earlier leader. Thread-safe.
+ */
+@FunctionalInterface
+public interface UsageSource {
+    /** A live node has a consumer, or expects one back. The results of several nodes combine to their minimum. */
+    long CONSUMED = -2;
+
+    /** A live node has not responded, or cannot tell yet. */
+    long UNKNOWN = -1;
+
+    /** Completes with the nanoseconds since the last use, {@link #CONSUMED} or {@link #UNKNOWN}. Never fails. */
+    CompletionStage<Long> idleNanos(long incarnation);
+}

@@ -1,0 +1,78 @@
+package io.leveret.node.cluster.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.node.cluster.replication.core.QueueMode;
+import io.leveret.node.runtime.ManualExecutor;
+import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import org.junit.jupiter.api.Test;
+
+class AutoDeleteTest implements AutoDelete.Host {
+    private static final int GRACE_MILLIS = 60_000;
+    private static final int RETURN_MILLIS = (int) TimeUnit.NANOSECONDS.toMillis(AutoDelete.RETURN_NANOS);
+
+    private final ManualExecutor loop = new ManualExecutor();
+    private final ArrayDeque<LongConsumer> queries = new ArrayDeque<>();
+    private boolean hasConsumers;
+    private boolean isDeleted;
+
+    @Override
+    public boolean hasConsumers() {
+        return hasConsumers;
+    }
+
+    @Override
+    public void queryUsage(LongConsumer callback) {
+        queries.add(callback);
+    }
+
+    @Override
+    public void delete(boolean hasWaited) {
+        isDeleted = true;
+    }
+
+    private AutoDelete leader(boolean isFirst) {
+        return new AutoDelete(loop, QueueMode.SERVING, TimeUnit.MILLISECONDS.toNanos(GRACE_MILLIS), isFirst, this);
+    }
+
+    @Test
+    void theFirstLeaderAsksNobody() {
+        leader(true).lastConsumerLeft(false);
+        assertThat(isDeleted).isTrue();
+    }
+
+    @Test
+    void afterALostConsumerEveryLiveNodeMustReportThatItHasNone() {
+        AutoDelete queue = leader(true);
+        queue.onConsumerLost();
+        queue.lastConsumerLeft(false);
+        assertThat(queue.isDeciding()).isTrue();
+        for (long usage : new long[] {UsageSource.UNKNOWN, UsageSource.CONSUMED}) {
+            queries.remove().accept(usage);
+            loop.advanceMillis(RETURN_MILLIS);
+            assertThat(isDeleted).isFalse();
+            assertThat(queue.isDeciding()).as("declarations wait").isFalse();
+        }
+        queries.remove().accept(0);
+        assertThat(isDeleted).isTrue();
+    }
+
+    @Test
+    void aConsumerThatArrivesDuringTheQueryKeepsTheQueue() {
+        leader(false).lastConsumerLeft(false);
+        hasConsumers = true;
+        queries.remove().accept(0);
+        assertThat(isDeleted).isFalse();
+    }
+
+    @Test
+    void aSwitchoverVoidsTheQuery() {
+        AutoDelete queue = leader(false);
+        queue.lastConsumerLeft(false);
+        queue.configure(QueueMode.PAUSED);
+        queries.remove().accept(0);
+        assertThat(isDeleted).isFalse();
+    }
+}
