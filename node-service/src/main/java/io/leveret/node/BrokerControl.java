@@ -22,6 +22,7 @@ import io.leveret.node.control.migration.MigrationFollower;
 import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.control.scope.LedQueues;
 import io.leveret.node.control.scope.ListenerCertificates;
+import io.leveret.node.coordination.LinkMonitor;
 import io.leveret.node.log.NodeLog;
 import io.leveret.node.metrics.LocalFigures;
 import io.leveret.node.metrics.NodeFacts;
@@ -85,6 +86,7 @@ final class BrokerControl {
         return new ControlScope(
                 base.store(),
                 base.voters(),
+                startLinkMonitor(base, parts),
                 parts.vhosts,
                 parts.queues,
                 parts.authenticator,
@@ -108,6 +110,15 @@ final class BrokerControl {
                 base.version(),
                 base.randomness(),
                 parts.pool,
+                base.loops().next());
+    }
+
+    private static LinkMonitor startLinkMonitor(BrokerParts.Base base, BrokerParts parts) {
+        return LinkMonitor.start(
+                base.store(),
+                base.voters(),
+                base.transport(),
+                parts.queues::hasClientsOfLeadersOn,
                 base.loops().next());
     }
 

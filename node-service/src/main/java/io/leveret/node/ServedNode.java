@@ -5,6 +5,7 @@ import io.leveret.node.config.NodeConfig;
 import io.leveret.node.config.PartSettings;
 import io.leveret.node.config.TlsSettings;
 import io.leveret.node.control.ControlApi;
+import io.leveret.node.control.ReadinessMonitor;
 import io.leveret.node.control.http.ControlServer;
 import io.leveret.node.control.http.ControlTls;
 import io.leveret.node.control.http.PeerControl;
@@ -60,15 +61,17 @@ public final class ServedNode implements AutoCloseable {
                 new InetSocketAddress(config.clusterInterface(), config.self().controlPort());
         InetAddress loopback = InetAddress.getLoopbackAddress();
         ControlTls offered = new ControlTls(tls, config.isTlsRequired());
+        PeerControl peers = new PeerControl(
+                new ControlSignature(config.secret()), new SystemClock(), new SecureRandomness(), offered.isRequired());
+        ReadinessMonitor links = opened.add(new ReadinessMonitor(process, peers, faults));
         ControlServer server = opened.add(new ControlServer(
                 tls == null ? address : new InetSocketAddress(loopback, 0),
                 ControlApi.servlet(process, config.secret(), new SystemClock(), new SecureRandomness(), offered),
-                () -> isReady && !refusesClients()));
+                () -> isReady && !refusesClients() && links.isReady()));
         if (tls != null) {
             opened.add(new TlsFront(address, new InetSocketAddress(loopback, server.port()), tls, faults));
         }
-        PeerControl peers = new PeerControl(
-                new ControlSignature(config.secret()), new SystemClock(), new SecureRandomness(), offered.isRequired());
+
         opened.add(new PortWatch(new PortCheck(process, peers, offered), faults));
     }
 

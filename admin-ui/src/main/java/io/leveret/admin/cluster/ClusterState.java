@@ -1,6 +1,7 @@
 package io.leveret.admin.cluster;
 
 import io.leveret.model.Majority;
+import io.leveret.model.view.BrokenLink;
 import io.leveret.model.view.NodeFigures;
 import io.leveret.model.view.NodeView;
 import java.time.Instant;
@@ -24,6 +25,7 @@ public final class ClusterState {
     private final List<String> down;
     private final List<String> paused;
     private final List<String> alarmed;
+    private final List<BrokenLink> brokenLinks;
     private final Map<String, String> shortNames;
     private final boolean hasMajority;
 
@@ -34,6 +36,11 @@ public final class ClusterState {
         this.down = names(nodes, node -> !node.isRunning());
         this.paused = names(nodes, node -> node.isRunning() && !serves(node));
         this.alarmed = names(nodes, ClusterState::hasAlarm);
+        this.brokenLinks = nodes.stream()
+                .flatMap(node -> node.partitions().stream()
+                        .map(peer -> BrokenLink.between(node.name(), peer, BrokenLink.LINK_DOWN)))
+                .distinct()
+                .toList();
         this.shortNames = ShortNames.of(names(nodes, node -> true));
         // After force_boot the absent nodes have no vote, so a Raft leader proves a majority that no count shows.
         this.hasMajority = names(nodes, ClusterState::serves).size() >= Majority.of(nodes.size())
@@ -65,6 +72,11 @@ public final class ClusterState {
         return alarmed;
     }
 
+    /** The pairs of running nodes that cannot reach each other. */
+    public List<BrokenLink> brokenLinks() {
+        return brokenLinks;
+    }
+
     /** Whether enough nodes serve to agree on anything. */
     public boolean hasMajority() {
         return hasMajority;
@@ -75,9 +87,9 @@ public final class ClusterState {
         return nodes.size() - down.size() - paused.size() > Majority.of(nodes.size());
     }
 
-    /** Whether no node is down, paused or in alarm. */
+    /** Whether no node is down, paused or in alarm, and no link is broken. */
     public boolean isWell() {
-        return down.isEmpty() && paused.isEmpty() && alarmed.isEmpty();
+        return down.isEmpty() && paused.isEmpty() && alarmed.isEmpty() && brokenLinks.isEmpty();
     }
 
     /** Null for a node that runs. */

@@ -6,12 +6,15 @@ import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.form.FormAction;
 import io.leveret.admin.web.page.Page;
+import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Json;
+import io.leveret.model.view.BrokenLink;
 import io.leveret.model.view.MaintenanceView;
 import io.leveret.model.view.NodeView;
 import java.util.List;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.ModelAttribute;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
@@ -33,7 +36,7 @@ class MaintenancePages {
 
     /** @param drain the node about which the page asks, before it is drained */
     @GetMapping("/maintenance")
-    String page(@RequestParam(defaultValue = "") String drain, Model model) {
+    String page(@RequestParam(defaultValue = "") String drain, @ModelAttribute("frame") PageFrame frame, Model model) {
         JsonNode told = queries.get(ControlPath.of("maintenance"), JsonNode.class);
         List<MaintenanceRow> rows = queries.list(ControlPath.of("nodes"), NodeView.class).stream()
                 .map(node -> new MaintenanceRow(
@@ -49,6 +52,9 @@ class MaintenancePages {
                         .findFirst()
                         .orElse(null));
         model.addAttribute("last", serving.size() == 1);
+        model.addAttribute(
+                "networkProblems",
+                frame.cluster().brokenLinks().stream().map(BrokenLink::describe).toList());
         return "node/maintenance";
     }
 

@@ -46,6 +46,9 @@ public record NodeRow(NodeView node) {
         if (figures != null && Boolean.TRUE.equals(figures.isDiskAlarm())) {
             return Pill.of("bad", "disk alarm");
         }
+        if (!node.partitions().isEmpty()) {
+            return Pill.of("bad", "link broken");
+        }
         if (Boolean.TRUE.equals(node.isDrained())) {
             return Pill.of("warn", "in maintenance");
         }

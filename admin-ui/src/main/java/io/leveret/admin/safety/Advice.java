@@ -7,6 +7,7 @@ import io.leveret.model.view.SafetyReason;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The next step for a queue that is not safe, as one sentence. */
 public final class Advice {
@@ -73,7 +74,8 @@ public final class Advice {
             case MIRRORS_AWAY -> bringBack(cluster, "Read the cause in the log of the mirror’s node.");
             case NOT_SYNCHRONISED -> "Synchronise them, or set ha-sync-mode to automatic.";
             case SYNCING -> "Stop no node until the mirrors are in sync.";
-            case MIRROR_SILENT -> bringBack(cluster, "Wait until the cluster records the node as down.");
+            case LEADER_UNREACHABLE, LINK_BROKEN -> repairLinks(cluster);
+            case MIRROR_SILENT, NODE_SILENT -> bringBack(cluster, "Wait until the cluster records the node as down.");
             case NOT_REPORTED -> "Finish the upgrade of the nodes.";
             case NO_SPARE_NODE -> bringBack(cluster, "Add a third node or a witness.");
             case ONE_ZONE ->
@@ -95,6 +97,13 @@ public final class Advice {
     private static String keepDisks(Collection<String> nodes) {
         return "Start " + String.join(" and ", nodes)
                 + (nodes.size() == 1 ? ", and keep its disk." : ", and keep their disks.");
+    }
+
+    private static String repairLinks(ClusterState cluster) {
+        String pairs = cluster.brokenLinks().stream()
+                .map(link -> link.node() + " and " + link.peer())
+                .collect(Collectors.joining(", and between "));
+        return "Repair the network between " + (pairs.isEmpty() ? "the nodes" : pairs) + ".";
     }
 
     private static String bringBack(ClusterState cluster, String otherwise) {

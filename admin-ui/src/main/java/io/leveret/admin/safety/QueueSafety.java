@@ -27,6 +27,13 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
     /** The state of a copy whose node runs and serves nobody. */
     static final String NODE_PAUSED = "node paused";
 
+    /** The forecasts assume that a majority is left, which is doubtful with these reasons. */
+    private static final Set<SafetyReason> WITHOUT_FORECAST = Set.of(
+            SafetyReason.NO_SPARE_NODE,
+            SafetyReason.LINK_BROKEN,
+            SafetyReason.LEADER_UNREACHABLE,
+            SafetyReason.NODE_SILENT);
+
     /** Judges a queue in the present state of the nodes. */
     public static QueueSafety of(QueueView queue, ClusterState cluster) {
         return of(new QueueGroup(queue, List.of(queue.name())), cluster);
@@ -111,7 +118,8 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
     public boolean hasForecast() {
         return told() != null
                 && !hasSilentReplica()
-                && reason() != SafetyReason.NO_SPARE_NODE
+                && cluster.brokenLinks().isEmpty()
+                && !WITHOUT_FORECAST.contains(reason())
                 && recorded(queue).stream()
                         .allMatch(each -> each.isRunning() || cluster.down().contains(each.node()));
     }

@@ -5,6 +5,7 @@ import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Texts;
+import io.leveret.model.view.BrokenLink;
 import io.leveret.model.view.UnreachablePorts;
 import java.util.List;
 import java.util.Map;
@@ -183,7 +184,8 @@ final class ClusterStatus {
                         .map(node -> "Node: " + name(node) + ", status: " + maintenance(node))
                         .collect(lines()));
         section("Alarms", AlarmLines.text(nodes));
-        section("Network Partitions", orNone(partitions()));
+        String partitions = partitions();
+        section("Network Partitions", partitions.isEmpty() ? "(none)" : partitions + "\n" + BrokenLink.ADVICE);
         section(
                 "Listeners",
                 list(overview.path("listeners"), listener -> true).stream()
@@ -242,10 +244,6 @@ final class ClusterStatus {
                                 .map(other -> other.asString(""))
                                 .collect(Collectors.joining(", ")))
                 .collect(lines());
-    }
-
-    private static String orNone(String text) {
-        return text.isEmpty() ? "(none)" : text;
     }
 
     private static Collector<CharSequence, ?, String> lines() {

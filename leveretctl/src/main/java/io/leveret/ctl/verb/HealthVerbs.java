@@ -128,20 +128,28 @@ final class HealthVerbs {
     /** Why a check has failed, and for which queues. */
     static String finding(Answer answer) {
         return answer.reason() + "."
+                + SafetyVerbs.networkProblems(answer.body()).stream()
+                        .map(line -> "\n" + line)
+                        .collect(Collectors.joining())
                 + answer.body().path("queues").values().stream()
                         .map(queue -> "\n" + readable(queue))
                         .collect(Collectors.joining());
     }
 
-    /** A line for each queue. Without queues, the cluster itself is at risk. */
+    /** A line for each queue. Without queues, or with network problems, the cluster itself is at risk. */
     private static CtlFailure critical(Call call, Answer answer, String finding, String consequence) {
         JsonNode queues = answer.body().path("queues");
         ObjectNode findings = Texts.NODES.objectNode();
-        findings.put("message", queues.isEmpty() ? answer.reason() : "Node " + call.node() + " reported " + finding)
+        List<String> problems = SafetyVerbs.networkProblems(answer.body());
+        boolean isAboutCluster = queues.isEmpty() || !problems.isEmpty();
+        if (!problems.isEmpty()) {
+            findings.set("network_problems", Texts.of(problems));
+        }
+        findings.put("message", isAboutCluster ? answer.reason() : "Node " + call.node() + " reported " + finding)
                 .putArray("queues")
                 .addAll(queues.values());
         return call.failedCheck(
-                queues.isEmpty()
+                isAboutCluster
                         ? "Error:\n" + finding(answer)
                         : queues.values().stream()
                                 .map(queue -> readable(queue) + " " + consequence)

@@ -64,7 +64,15 @@ final class SafetyVerbs {
         for (JsonNode effect : forecast.path("effects")) {
             lines.add(effect.path("summary").asString("") + ":" + queues(effect, SafetyVerbs::outcome));
         }
+        lines.addAll(networkProblems(forecast));
         return String.join("\n", lines);
+    }
+
+    /** The messages about broken links and unresponsive nodes in a response. Releases before 1.2.0 send none. */
+    static List<String> networkProblems(JsonNode response) {
+        return response.path("network_problems").values().stream()
+                .map(Texts::plain)
+                .toList();
     }
 
     /** @param nodes the response of {@code /incomplete-queues} */

@@ -108,6 +108,8 @@ final class UpgradeVerbs {
                 + " into maintenance mode. The node will no longer serve any client traffic!");
         String path = MAINTENANCE + (call.has("sync") ? "?sync=true" : "");
         setMaintenance(call, "PUT", path);
+        Answer network = call.client().ask("GET", "/health/checks/network-partitions", null);
+        SafetyVerbs.networkProblems(network.body()).forEach(call::warn);
         int seconds = Await.seconds(call, AWAIT_SECONDS);
         Await.until(seconds, () -> left(call.client().get(path)).isEmpty());
         JsonNode progress = call.client().get(path);

@@ -110,6 +110,7 @@ final class LocalReport {
                                 isPaused.getAsBoolean(),
                                 null,
                                 null,
+                                null,
                                 null));
     }
 

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param counters counters of the process since its start
  * @param totals sums that replace the lists
  * @param faults the queues whose copy on the node is broken or has lost messages
+ * @param links null for releases before 1.2.0
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NodeReport(
@@ -42,20 +43,28 @@ public record NodeReport(
         boolean isPaused,
         @Nullable NodeTotals totals,
         @Nullable List<QueueFault> faults,
-        @Nullable SetAsideSummary setAside) {
+        @Nullable SetAsideSummary setAside,
+        @Nullable LinkReport links) {
 
     /** The same report with these queues, and with what is wrong with the node's copies of queues. */
     public NodeReport withQueues(List<QueueReport> led, List<QueueFault> found) {
-        return with(led, found.isEmpty() ? null : found, setAside);
+        return with(led, found.isEmpty() ? null : found, setAside, links);
     }
 
     /** The same report with the messages that the node has set aside. */
     public NodeReport with(@Nullable SetAsideSummary summary) {
-        return with(queues, faults, summary);
+        return with(queues, faults, summary, links);
+    }
+
+    public NodeReport withLinks(LinkReport report) {
+        return with(queues, faults, setAside, report);
     }
 
     private NodeReport with(
-            @Nullable List<QueueReport> led, @Nullable List<QueueFault> found, @Nullable SetAsideSummary summary) {
+            @Nullable List<QueueReport> led,
+            @Nullable List<QueueFault> found,
+            @Nullable SetAsideSummary summary,
+            @Nullable LinkReport linkReport) {
         return new NodeReport(
                 node,
                 led,
@@ -73,7 +82,8 @@ public record NodeReport(
                 isPaused,
                 totals,
                 found,
-                summary);
+                summary,
+                linkReport);
     }
 
     /** The parts that a client can request. */

@@ -35,6 +35,7 @@ import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.control.scope.LedQueues.MirrorProgress;
 import io.leveret.node.control.scope.MemberControl;
 import io.leveret.node.control.scope.NodeControl;
+import io.leveret.node.control.scope.PeerLinkStatus;
 import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.control.view.ClusterView.Selection;
 import io.leveret.node.control.view.SyncProgress;
@@ -148,6 +149,7 @@ class PeersTest {
         return new ControlScope(
                 store,
                 null,
+                new ConnectedLinks(),
                 null,
                 null,
                 null,
@@ -172,6 +174,28 @@ class PeersTest {
                 randomness,
                 null,
                 loops.next());
+    }
+
+    private record ConnectedLinks() implements PeerLinkStatus {
+        @Override
+        public boolean isConnected(NodeName peer) {
+            return true;
+        }
+
+        @Override
+        public Set<NodeName> broken() {
+            return Set.of();
+        }
+
+        @Override
+        public boolean reachesMajority() {
+            return true;
+        }
+
+        @Override
+        public boolean areClientsAffected() {
+            return false;
+        }
     }
 
     private record FixedPorts(List<ListenerView> open, boolean areSuspended) implements ControlScope.Listeners {

@@ -15,6 +15,7 @@ import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.core.Seams;
+import io.leveret.node.cluster.safety.Connectivity;
 import io.leveret.node.cluster.safety.DrainForecast;
 import io.leveret.node.cluster.safety.Forecast;
 import io.leveret.node.cluster.safety.Forecast.Departure;
@@ -212,7 +213,8 @@ class ForecastSimulationTest {
             Forecast forecast = new Forecast(image(), departure, names);
             Effect predicted = forecast.effectOn(condition);
             boolean isCritical = !forecast.mirrorCritical().isEmpty();
-            SafetyView verdict = new QueueVerdicts(image(), image().nodes().keySet(), true)
+            SafetyView verdict = new QueueVerdicts(
+                            image(), Connectivity.COMPLETE, image().nodes().keySet(), true)
                     .of(condition, QueueVerdicts.LeaderState.SERVING);
             if (before.inSync().equals(before.nodes()) && !names.containsAll(before.nodes())) {
                 assertThat(predicted).as("with all mirrors in sync").isIn(Effect.NONE, Effect.FAILS_OVER, Effect.NACKS);

@@ -3,6 +3,7 @@ package io.leveret.model.control;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -10,17 +11,28 @@ import org.jspecify.annotations.Nullable;
  * The state that the queues would be in without some nodes. It includes harm that exists already.
  *
  * @param nodes the nodes in question
- * @param hasMajority whether the remaining voters are a majority; if not, every queue stops
- * @param isSafe whether a majority is left, and every queue goes on with all its messages
+ * @param hasMajority whether a majority of the voters would remain and reach each other; if not, every queue stops
+ * @param isSafe whether a majority is left, every queue continues with all its messages, and no network problem remains
  * @param effects those that some queue would suffer, the worst first
+ * @param networkProblems a message for each broken link and each unresponsive node; empty if the departure is safe
  */
 public record WhatIf(
         List<String> nodes,
         @JsonProperty("majority") boolean hasMajority,
         @JsonProperty("safe") boolean isSafe,
-        List<Affected> effects) {
+        List<Affected> effects,
+        @JsonProperty("network_problems") List<String> networkProblems) {
     /** Of each effect, so many queues are named. */
     public static final int NAMED_MAX = 100;
+
+    /** Releases before 1.2.0 report no network problems. */
+    public WhatIf {
+        networkProblems = Objects.requireNonNullElse(networkProblems, List.of());
+    }
+
+    public WhatIf(List<String> nodes, boolean hasMajority, boolean isSafe, List<Affected> effects) {
+        this(nodes, hasMajority, isSafe, effects, List.of());
+    }
 
     /** The same, naming only queues of these vhosts. The counts stay, or the answer would be too hopeful. */
     public WhatIf naming(Predicate<String> vhosts) {
@@ -28,7 +40,8 @@ public record WhatIf(
                 nodes,
                 hasMajority,
                 isSafe,
-                effects.stream().map(each -> each.naming(vhosts)).toList());
+                effects.stream().map(each -> each.naming(vhosts)).toList(),
+                networkProblems);
     }
 
     /** What becomes of a queue. The worst comes first. */

@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /**
  * Why a queue has its verdict. Queues with the same reason need the same step. The worst comes first. Nodes derive the reason
- * from the metadata. The admin adds those marked <em>observed</em>, which the metadata does not record.
+ * from the metadata and the state of their links. The admin adds those marked <em>observed</em>.
  */
 public enum SafetyReason {
     NO_LEADER(Verdict.DOWN),
@@ -15,12 +15,16 @@ public enum SafetyReason {
     TOO_FEW_IN_SYNC(Verdict.BLOCKED),
     /** Observed. */
     ALARM(Verdict.BLOCKED),
+    /** The leader's link to another data node is broken, so the clients of that node cannot use the queue. */
+    LEADER_UNREACHABLE(Verdict.BLOCKED),
     MESSAGES_AWAY(Verdict.INCOMPLETE),
     MIRRORS_AWAY(Verdict.AT_RISK),
     NOT_SYNCHRONISED(Verdict.AT_RISK),
     SYNCING(Verdict.AT_RISK),
-    /** Observed: the node of a mirror does not respond, and is not yet recorded as down. */
+    /** The node of a mirror does not respond, and is not yet recorded as down. */
     MIRROR_SILENT(Verdict.AT_RISK),
+    /** Two running nodes cannot reach each other. */
+    LINK_BROKEN(Verdict.AT_RISK),
     NO_SPARE_NODE(Verdict.AT_RISK),
     NO_SPARE_COPY(Verdict.AT_RISK),
     /** All replicas that are in sync share a zone. */
@@ -34,6 +38,8 @@ public enum SafetyReason {
     ONE_NODE(Verdict.ONE_COPY),
     /** Observed. */
     NOT_REPORTED(Verdict.UNKNOWN),
+    /** A node without a mirror of the queue does not respond, and is not yet recorded as down. */
+    NODE_SILENT(Verdict.UNKNOWN),
     TEMPORARY(Verdict.TEMPORARY),
     MIRRORED(Verdict.SAFE);
 

@@ -15,5 +15,6 @@ import org.springframework.web.bind.annotation.RestController;
 @Target(ElementType.TYPE)
 public @interface Api {
     /** The health checks that take no argument, as a regular expression. */
-    String HEALTH_CHECKS = "alarms|local-alarms|virtual-hosts|node-is-mirror-sync-critical|node-is-quorum-critical";
+    String HEALTH_CHECKS =
+            "alarms|local-alarms|virtual-hosts|network-partitions|node-is-mirror-sync-critical|node-is-quorum-critical";
 }

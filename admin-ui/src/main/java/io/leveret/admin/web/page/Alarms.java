@@ -3,13 +3,14 @@ package io.leveret.admin.web.page;
 import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.safety.Advice;
 import io.leveret.admin.web.text.Formats;
+import io.leveret.model.view.BrokenLink;
 import io.leveret.model.view.NodeFigures;
 import io.leveret.model.view.NodeView;
 import io.leveret.model.view.SafetyReason;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Alarms and pauses of nodes. Every page shows their titles; the overview and the pages of nodes also explain them. */
+/** Alarms, pauses and broken links of nodes. Every page shows their titles; the overview and the pages of nodes also explain them. */
 public final class Alarms {
     private static final String LAST_RESORT =
             "Only if the others are really down and cannot be started in time, run leveretctl stop_app, force_boot "
@@ -43,6 +44,16 @@ public final class Alarms {
 
     private static List<Banner> of(List<NodeView> nodes, ClusterState cluster, boolean isPauseShown) {
         List<Banner> banners = new ArrayList<>();
+        for (BrokenLink link : cluster.brokenLinks()) {
+            if (nodes.stream().map(NodeView::name).anyMatch(link::involves)) {
+                banners.add(new Banner(
+                        cluster.shortName(link.node()) + " and " + cluster.shortName(link.peer())
+                                + " cannot reach each other",
+                        "Both are running, but " + link.cause()
+                                + ". Clients of either node cannot use the queues that the other" + " leads. "
+                                + BrokenLink.ADVICE + " leveretctl cluster_status lists the unreachable ports."));
+            }
+        }
         for (NodeView node : nodes) {
             String name = cluster.shortName(node.name());
             NodeFigures figures = node.figures();

@@ -44,11 +44,15 @@ public final class Verdicts {
             case LEADER_PAUSED -> "a leader on a paused node";
             case TOO_FEW_IN_SYNC -> "too few in-sync replicas, so publishes are nacked";
             case ALARM -> "stopped taking publishes, because of an alarm";
+            case LEADER_UNREACHABLE -> "a leader that the clients of another node cannot reach";
             case MESSAGES_AWAY -> absentMessages(queues);
             case MIRRORS_AWAY -> "no working mirror";
             case NOT_SYNCHRONISED -> "no synchronised mirror";
             case SYNCING -> "no mirror in sync yet";
             case MIRROR_SILENT -> "a mirror on a node that does not respond";
+            case LINK_BROKEN ->
+                "a mirror in sync, but a failover may be impossible while a link between nodes is broken";
+            case NODE_SILENT -> "no verdict, because a node does not respond";
             case NOT_REPORTED -> "no verdict, because the node that responded runs an earlier release";
             case NO_SPARE_NODE -> "a mirror in sync, but the loss of one more node would pause the cluster";
             case NO_SPARE_COPY -> "a mirror in sync, but with one replica less publishes would be nacked";
@@ -94,6 +98,9 @@ public final class Verdicts {
         }
         if (!cluster.alarmed().isEmpty()) {
             return Pill.of("bad", "publishers blocked");
+        }
+        if (!cluster.brokenLinks().isEmpty()) {
+            return Pill.of("bad", "network partition");
         }
         if (counts.containsKey(Verdict.UNKNOWN)) {
             return Pill.of("warn", "safety unknown");

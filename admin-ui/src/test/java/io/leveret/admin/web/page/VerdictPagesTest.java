@@ -45,6 +45,23 @@ class VerdictPagesTest extends WithoutBrowserTest {
     }
 
     @Test
+    void aBrokenLinkIsShownOnEveryPageAndHidesTheForecasts() throws Exception {
+        NODE.shows(
+                "/nodes",
+                List.of(
+                        Samples.partitioned(Samples.N1, Samples.N3),
+                        Samples.node(Samples.N2, true),
+                        Samples.partitioned(Samples.N3, Samples.N1)));
+        logIn("guest", "pw");
+        for (String path : List.of("/", "/queues", "/cluster")) {
+            assertThat(get(path).body()).as(path).contains("rabbit1 and rabbit3 cannot reach each other");
+        }
+        assertThat(get("/").body())
+                .contains(">link broken<", ">network partition<", "Repair the network between them")
+                .doesNotContain("all queues keep serving");
+    }
+
+    @Test
     void queuesWithoutAPolicyAreOneLineAfterTheFigures() throws Exception {
         NODE.shows(
                 "/queues",

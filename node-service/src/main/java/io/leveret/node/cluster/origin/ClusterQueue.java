@@ -61,6 +61,10 @@ final class ClusterQueue implements QueueHandle {
         return usage;
     }
 
+    boolean hasLocalClients() {
+        return !publishers.isEmpty() || !subscriptions.isEmpty();
+    }
+
     // ---- metadata and links, on the thread that reports the change
 
     /** The placement changed. */

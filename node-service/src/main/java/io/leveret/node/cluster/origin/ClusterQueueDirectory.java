@@ -19,6 +19,7 @@ import io.leveret.node.cluster.replication.NodeNumbers;
 import io.leveret.node.cluster.replication.core.OriginMessage;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -110,6 +111,14 @@ public final class ClusterQueueDirectory implements QueueDirectory {
     private @Nullable LocalUsage usage(long incarnation) {
         ClusterQueue queue = byIncarnation.get(incarnation);
         return queue == null ? null : queue.usage();
+    }
+
+    /** Whether a publisher or consumer on this node uses a queue that one of these nodes leads. Visits every queue. */
+    public boolean hasClientsOfLeadersOn(Set<NodeName> nodes) {
+        return byIncarnation.values().stream()
+                .filter(ClusterQueue::hasLocalClients)
+                .map(queue -> queue.route().lead().node())
+                .anyMatch(leader -> leader != null && nodes.contains(leader));
     }
 
     private boolean isLedHere(ClusterQueue queue) {

@@ -68,6 +68,10 @@ final class OriginSubscriptions implements OriginSubscription.Owner {
         }
     }
 
+    boolean isEmpty() {
+        return subscriptions.isEmpty();
+    }
+
     /** Connects all subscriptions to the current leader. */
     void connect() {
         subscriptions.forEach(each -> each.subscriber().executor().execute(() -> connect(each)));

@@ -87,6 +87,10 @@ final class PublisherOrigins {
         byChannel.remove(origin.channel().channel(), origin);
     }
 
+    boolean isEmpty() {
+        return byChannel.isEmpty();
+    }
+
     /** Connects all origins to the current leader. */
     void connect() {
         byChannel.values().forEach(each -> each.executor().execute(() -> connect(each)));

@@ -32,8 +32,17 @@ public final class Forecast {
     private final TrialDeparture trial;
     private final Safety now;
     private final Safety then;
+    private final Connectivity connectivity;
+    private final Connectivity remaining;
 
+    /** Assumes that all live nodes reach each other. */
     public Forecast(ClusterImage image, Departure departure, List<NodeName> nodes) {
+        this(image, Connectivity.COMPLETE, departure, nodes);
+    }
+
+    public Forecast(ClusterImage image, Connectivity connectivity, Departure departure, List<NodeName> nodes) {
+        this.connectivity = connectivity;
+        this.remaining = connectivity.without(nodes);
         this.nodes = nodes;
         this.trial = new TrialDeparture(image, nodes, departure == Departure.STOP);
         this.now = new Safety(image);
@@ -41,7 +50,12 @@ public final class Forecast {
     }
 
     boolean keepsMajority(Collection<NodeName> voters) {
-        return then.hasMajority(voters);
+        return remaining.hasMajority(then.image(), voters);
+    }
+
+    /** The broken links and silent nodes that would remain. With any, the departure is not safe. */
+    public List<String> remainingProblems() {
+        return remaining.problems();
     }
 
     /** What becomes of a queue of the present image, if a majority is left. */
@@ -79,7 +93,7 @@ public final class Forecast {
     }
 
     private boolean needsTheNodes(QueuePlacement queue) {
-        QueuePlacement after = trial.after(queue);
+        QueuePlacement after = placementAfter(queue);
         return after == null || after.leader() == null || nodes.stream().anyMatch(after::isAbandoned);
     }
 
@@ -109,17 +123,20 @@ public final class Forecast {
                         .limit(WhatIf.NAMED_MAX)
                         .map(queue -> named(queue, hasMajority))
                         .toList())));
-        boolean isSafe = hasMajority && byEffect.keySet().stream().noneMatch(Effect::isHarmful);
-        return new WhatIf(names(nodes), hasMajority, isSafe, effects);
+        boolean isSafe = hasMajority
+                && remaining.isComplete()
+                && byEffect.keySet().stream().noneMatch(Effect::isHarmful);
+        // A link that ends with the departure explains why a mirror behind it does not count.
+        return new WhatIf(names(nodes), hasMajority, isSafe, effects, isSafe ? List.of() : connectivity.problems());
     }
 
     /** Every queue stops. But a transient one is gone with its last replica all the same. */
     private Effect withoutMajority(QueuePlacement queue) {
-        return trial.after(queue) == null ? effectOn(now.of(queue)) : Effect.STOPS;
+        return placementAfter(queue) == null ? effectOn(now.of(queue)) : Effect.STOPS;
     }
 
     private WhatIf.AffectedQueue named(QueuePlacement queue, boolean hasMajority) {
-        QueuePlacement after = hasMajority ? trial.after(queue) : null;
+        QueuePlacement after = hasMajority ? placementAfter(queue) : null;
         NodeName leader = after == null ? null : after.leader();
         return new WhatIf.AffectedQueue(
                 queue.queue().vhost().value(),
@@ -132,8 +149,14 @@ public final class Forecast {
         return now.image().placements().values().stream();
     }
 
+    /** A mirror that cannot reach its leader can leave the in-sync set at any moment, before or after the departure. */
+    private @Nullable QueuePlacement placementAfter(QueuePlacement queue) {
+        QueuePlacement after = trial.after(connectivity.withoutUnreachableMirrors(queue));
+        return after == null ? null : remaining.withoutUnreachableMirrors(after);
+    }
+
     private @Nullable QueueCondition after(QueueCondition queue) {
-        QueuePlacement placement = trial.after(queue.placement());
+        QueuePlacement placement = placementAfter(queue.placement());
         return placement == null
                 ? null
                 : new QueueCondition(then.loads(), queue.definition(), queue.policy(), placement);

@@ -27,17 +27,21 @@ public final class QueueVerdicts {
 
     private final Map<NodeName, Forecast> losses = new HashMap<>();
     private final List<Forecast> zoneLosses;
+    private final Connectivity connectivity;
     private final boolean hasMajority;
     private final boolean hasSpareZone;
     private final boolean hasSpareNode;
 
     /** @param hasMajority whether this node is with a majority; if not, the image may be out of date */
-    public QueueVerdicts(ClusterImage image, Collection<NodeName> voters, boolean hasMajority) {
+    public QueueVerdicts(
+            ClusterImage image, Connectivity connectivity, Collection<NodeName> voters, boolean hasMajority) {
+        this.connectivity = connectivity;
         image.nodes().keySet().stream()
                 .filter(image::isLive)
-                .forEach(node -> losses.put(node, new Forecast(image, Forecast.Departure.LOSS, List.of(node))));
+                .forEach(node ->
+                        losses.put(node, new Forecast(image, connectivity, Forecast.Departure.LOSS, List.of(node))));
         this.zoneLosses = image.zones().values().stream()
-                .map(nodes -> new Forecast(image, Forecast.Departure.LOSS, nodes))
+                .map(nodes -> new Forecast(image, connectivity, Forecast.Departure.LOSS, nodes))
                 .toList();
         this.hasMajority = hasMajority;
         this.hasSpareZone = zoneLosses.stream().allMatch(loss -> loss.keepsMajority(voters));
@@ -68,16 +72,44 @@ public final class QueueVerdicts {
             return SafetyReason.LEADER_BROKEN;
         } else if (queue.lacksQuorum()) {
             return SafetyReason.TOO_FEW_IN_SYNC;
+        } else if (isLeaderUnreachable(queue)) {
+            return SafetyReason.LEADER_UNREACHABLE;
         } else if (!queue.messagesOn().isEmpty()) {
             return SafetyReason.MESSAGES_AWAY;
         } else if (queue.placement().replicas().size() < 2) {
-            return ofOneCopy(queue);
+            return queue.isTemporary() && isSilent(queue.placement().nodes())
+                    ? SafetyReason.NODE_SILENT
+                    : ofOneCopy(queue);
+        } else if (!connectivity.isComplete() && !queue.isUnprotected()) {
+            return ofNetwork(queue);
         } else if (worst.isHarmful() && worst != Effect.NACKS) {
             return ofUnprotected(queue, leader);
         } else if (!hasSpareNode) {
             return SafetyReason.NO_SPARE_NODE;
         }
         return worst == Effect.NACKS ? SafetyReason.NO_SPARE_COPY : ofZones(queue);
+    }
+
+    /** A witness has no clients, so a link to it blocks nobody. */
+    private boolean isLeaderUnreachable(QueueCondition queue) {
+        NodeName leader = queue.placement().leader();
+        return leader != null
+                && !connectivity.brokenLinks().isEmpty()
+                && connectivity.partitionedFrom(leader).stream()
+                        .map(queue.image()::node)
+                        .anyMatch(node -> node != null && node.canHoldQueues());
+    }
+
+    private boolean isSilent(List<NodeName> nodes) {
+        return nodes.stream().anyMatch(connectivity.silent()::contains);
+    }
+
+    /** For a queue whose mirror is in sync, but might not be able to take over. */
+    private SafetyReason ofNetwork(QueueCondition queue) {
+        if (isSilent(queue.placement().mirrors())) {
+            return SafetyReason.MIRROR_SILENT;
+        }
+        return connectivity.brokenLinks().isEmpty() ? SafetyReason.NODE_SILENT : SafetyReason.LINK_BROKEN;
     }
 
     /** For a queue that survives the loss of any node. */

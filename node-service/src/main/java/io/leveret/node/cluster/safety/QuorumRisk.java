@@ -13,12 +13,15 @@ import org.jspecify.annotations.Nullable;
  * @param isLasting whether it is useless to wait, because all voters run and these queues have all their copies
  */
 public record QuorumRisk(String reason, List<QueueCondition> queues, boolean isLasting) {
+    public static final String NETWORK_PROBLEMS = "The remaining nodes are not known to reach each other";
+
     /** A paused node cannot know which nodes run. */
     public static final QuorumRisk PAUSED =
             new QuorumRisk("This node has no majority of the cluster with it", List.of(), false);
 
     /** Null if the node may stop. The only node of a cluster always may, as in RabbitMQ. */
-    public static @Nullable QuorumRisk ofStop(NodeName node, Collection<NodeName> voters, ClusterImage image) {
+    public static @Nullable QuorumRisk ofStop(
+            NodeName node, Collection<NodeName> voters, ClusterImage image, Connectivity connectivity) {
         List<NodeName> others =
                 voters.stream().filter(each -> !each.equals(node)).sorted().toList();
         if (others.isEmpty()) {
@@ -26,9 +29,13 @@ public record QuorumRisk(String reason, List<QueueCondition> queues, boolean isL
         }
         List<NodeName> down =
                 others.stream().filter(each -> !image.isLive(each)).toList();
-        Forecast forecast = new Forecast(image, Forecast.Departure.STOP, List.of(node));
+        Forecast forecast = new Forecast(image, connectivity, Forecast.Departure.STOP, List.of(node));
         List<QueueCondition> queues = forecast.quorumCritical();
+        if (!forecast.remainingProblems().isEmpty()) {
+            return new QuorumRisk(NETWORK_PROBLEMS, queues, false);
+        }
         boolean isLasting = down.isEmpty()
+                && connectivity.isComplete()
                 && queues.stream().allMatch(each -> each.placement().inSync().containsAll(each.target()));
         if (!forecast.keepsMajority(voters)) {
             String why = down.isEmpty() ? "it has two nodes and no witness" : "these nodes are down: " + down;

@@ -1,6 +1,5 @@
 package io.leveret.node.cluster.safety;
 
-import io.leveret.model.Majority;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.QueueDefinition;
@@ -11,7 +10,6 @@ import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.placement.PlannedLoads;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,10 +45,6 @@ public final class Safety {
 
     public EffectivePolicy policy(QueueDefinition queue) {
         return policies.forQueue(image.definitions(), queue);
-    }
-
-    boolean hasMajority(Collection<NodeName> voters) {
-        return voters.stream().filter(image::isLive).count() >= Majority.of(voters.size());
     }
 
     /** The incomplete queues, by each node whose disk they need. */

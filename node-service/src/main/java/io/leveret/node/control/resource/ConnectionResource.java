@@ -121,16 +121,12 @@ public final class ConnectionResource {
         if (!withConsumers) {
             return list;
         }
-        Map<String, List<ConsumerView>> consumers =
-                Consumers.of(
-                                reports,
-                                new QueueViews(
-                                        resources.scope(),
-                                        resources.scope().store().cluster(),
-                                        List.of()))
-                        .stream()
-                        .collect(Collectors.groupingBy(
-                                consumer -> consumer.channel().name()));
+        Map<String, List<ConsumerView>> consumers = Consumers.of(
+                        reports,
+                        new QueueViews(
+                                resources.cluster(), resources.scope().store().cluster(), List.of()))
+                .stream()
+                .collect(Collectors.groupingBy(consumer -> consumer.channel().name()));
         return list.stream()
                 .map(channel -> withConsumers(channel, consumers.getOrDefault(channel.name(), List.of())))
                 .toList();
@@ -187,7 +183,7 @@ public final class ConnectionResource {
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
         List<NodeReport> reports = cluster.reports(Set.of(Part.CHANNELS, Part.QUEUES), Selection.ALL);
-        return Consumers.of(reports, new QueueViews(cluster.scope(), image, reports));
+        return Consumers.of(reports, new QueueViews(cluster, image, reports));
     }
 
     private Answer consumersOfVhost(ControlRequest request) {

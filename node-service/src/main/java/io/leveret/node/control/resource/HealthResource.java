@@ -2,10 +2,12 @@ package io.leveret.node.control.resource;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.view.BrokenLink;
 import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.NodeFigures;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.safety.Connectivity;
 import io.leveret.node.cluster.safety.Forecast;
 import io.leveret.node.cluster.safety.QueueCondition;
 import io.leveret.node.cluster.safety.QuorumRisk;
@@ -16,6 +18,7 @@ import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.scope.ListenerCertificates;
 import io.leveret.node.control.view.ClusterView.Selection;
+import io.leveret.node.control.view.ConnectivityReader;
 import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.NodeReport.Part;
 import io.leveret.node.runtime.NodeClock;
@@ -26,6 +29,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The health checks for monitoring. They answer 200 or 503, with a sentence. */
@@ -40,6 +44,8 @@ public final class HealthResource {
             "web_stomp", "http/web-stomp",
             "web-stomp/ssl", "https/web-stomp",
             "web-stomp/tls", "https/web-stomp");
+
+    private static final String NETWORK_PROBLEMS = "network_problems";
 
     private static final DateTimeFormatter TIMES =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss").withZone(ZoneOffset.UTC);
@@ -61,6 +67,7 @@ public final class HealthResource {
                 .add("GET", "health/checks/port-listener/{port}", this::port)
                 .add("GET", "health/checks/protocol-listener/{protocol}", this::protocol)
                 .add("GET", "health/checks/virtual-hosts", request -> ok())
+                .add("GET", "health/checks/network-partitions", request -> networkPartitions())
                 .add("GET", "health/checks/node-is-mirror-sync-critical", request -> mirrorSyncCritical())
                 .add("GET", "health/checks/node-is-quorum-critical", request -> quorumCritical());
     }
@@ -86,15 +93,44 @@ public final class HealthResource {
         if (!image.isLive(node)) {
             return failed(Map.of("status", "failed", "reason", "node " + name + " is down"));
         }
-        if (name.equals(localName())) {
+        if (name.equals(localName()) && resources.scope().peerLinks().broken().isEmpty()) {
             return localAlarms();
         }
-        List<NodeReport> own = resources.cluster().reports(Set.of(Part.NODE), Selection.ALL).stream()
-                .filter(report -> report.node().equals(name))
-                .toList();
+        List<NodeReport> reports = resources.cluster().reports(Set.of(Part.NODE), Selection.ALL);
+        String brokenLinks = new ConnectivityReader(resources.cluster(), image)
+                .from(reports).brokenLinks().stream()
+                        .filter(link -> link.involves(name))
+                        .map(BrokenLink::describe)
+                        .collect(Collectors.joining(" "));
+        if (!brokenLinks.isEmpty()) {
+            return failed(Map.of("status", "failed", "reason", brokenLinks));
+        }
+        List<NodeReport> own =
+                reports.stream().filter(report -> report.node().equals(name)).toList();
         return own.isEmpty()
                 ? failed(Map.of("status", "failed", "reason", "node " + name + " does not answer"))
                 : alarms(own, "on the node");
+    }
+
+    /** Whether all live nodes are known to reach each other. */
+    private Answer networkPartitions() {
+        if (!resources.scope().store().hasMajority()) {
+            return failed(Map.of("status", "failed", "reason", QuorumRisk.PAUSED.reason()));
+        }
+        Connectivity connectivity = probe(resources.cluster().image());
+        return connectivity.isComplete()
+                ? ok()
+                : failed(Map.of(
+                        "status",
+                        "failed",
+                        "reason",
+                        "The running nodes are not known to reach each other",
+                        NETWORK_PROBLEMS,
+                        connectivity.problems()));
+    }
+
+    private Connectivity probe(ClusterImage image) {
+        return new ConnectivityReader(resources.cluster(), image).readAndProbe();
     }
 
     private Answer alarms() {
@@ -198,23 +234,37 @@ public final class HealthResource {
     /** Whether a mirrored queue would stop or lack messages if this node stopped. */
     private Answer mirrorSyncCritical() {
         MetadataStore store = resources.scope().store();
-        Forecast stop = new Forecast(resources.cluster().image(), Forecast.Departure.STOP, List.of(store.localNode()));
+        ClusterImage image = resources.cluster().image();
         boolean hasMajority = store.hasMajority();
-        List<QueueCondition> critical = hasMajority ? stop.mirrorCritical() : stop.mirrored();
+        Connectivity connectivity = hasMajority ? probe(image) : Connectivity.COMPLETE;
+        Forecast stop = new Forecast(image, connectivity, Forecast.Departure.STOP, List.of(store.localNode()));
+        // A synchronised mirror is of no use if the remaining nodes cannot promote it.
+        boolean isConnected = stop.remainingProblems().isEmpty();
+        List<QueueCondition> critical = hasMajority && isConnected ? stop.mirrorCritical() : stop.mirrored();
         String reason = hasMajority
                 ? "There are classic mirrored queues without online synchronised mirrors"
                 : "This node has no majority, so it cannot tell whether its queues have online synchronised mirrors";
         return critical.isEmpty()
                 ? ok()
-                : failed(Map.of("status", "failed", "reason", reason, "queues", named(critical)));
+                : failed(Map.of(
+                        "status",
+                        "failed",
+                        "reason",
+                        isConnected ? reason : QuorumRisk.NETWORK_PROBLEMS,
+                        "queues",
+                        named(critical),
+                        NETWORK_PROBLEMS,
+                        connectivity.problems()));
     }
 
     private Answer quorumCritical() {
         ClusterImage image = resources.cluster().image();
         MetadataStore store = resources.scope().store();
-        QuorumRisk risk = store.hasMajority()
+        boolean hasMajority = store.hasMajority();
+        Connectivity connectivity = hasMajority ? probe(image) : Connectivity.COMPLETE;
+        QuorumRisk risk = hasMajority
                 ? QuorumRisk.ofStop(
-                        store.localNode(), resources.scope().voters().get(), image)
+                        store.localNode(), resources.scope().voters().get(), image, connectivity)
                 : QuorumRisk.PAUSED;
         if (risk == null) {
             return ok();
@@ -228,7 +278,9 @@ public final class HealthResource {
                 "queues",
                 named(risk.queues()),
                 "lasting",
-                risk.isLasting()));
+                risk.isLasting(),
+                NETWORK_PROBLEMS,
+                connectivity.problems()));
     }
 
     private static List<Map<String, String>> named(List<QueueCondition> queues) {

@@ -54,6 +54,8 @@ public final class NodeResource {
                 .addForOperator("POST", "node/listeners/suspend", request -> suspend(true))
                 .addForOperator("POST", "node/listeners/resume", request -> suspend(false))
                 .add("GET", "node/report", this::report)
+                .addForOperator("GET", "node/relay/{node}", this::relay)
+                .addForOperator("POST", "node/relay/{node}", this::relay)
                 .add("PUT", "node/memory-limit", this::limitMemory)
                 .add("PUT", "node/disk-limit", this::limitDisk);
     }
@@ -209,6 +211,21 @@ public final class NodeResource {
             resources.scope().thresholds().diskBytes(request.required("bytes").asLong(0));
         }
         return Answer.done();
+    }
+
+    /** Forwards a read-only request for a node whose own link to the target is broken. */
+    private Answer relay(ControlRequest request) {
+        String path = request.query().getOrDefault("path", "");
+        String prefix = request.method().equals("GET") ? "/" : "/node/queue-list/";
+        if (!path.startsWith(prefix)) {
+            throw ControlRefusal.badRequest("'path' must begin with " + prefix);
+        }
+        NodeName target = resources.cluster().others().stream()
+                .filter(node -> node.value().equals(request.part("node")))
+                .filter(resources.scope().peerLinks()::isConnected)
+                .findFirst()
+                .orElseThrow(() -> ControlRefusal.unavailable("this node has no link to " + request.part("node")));
+        return resources.cluster().forward(target, request.method(), path, request.body());
     }
 
     private Answer report(ControlRequest request) {

@@ -1,5 +1,6 @@
 package io.leveret.node.control.resource;
 
+import io.leveret.model.NodeName;
 import io.leveret.model.RabbitMq;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.UserDefinition;
@@ -13,6 +14,7 @@ import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.NodeLoad;
+import io.leveret.node.cluster.safety.Connectivity;
 import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.ControlRefusal;
 import io.leveret.node.control.http.ControlRequest;
@@ -20,6 +22,7 @@ import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.control.view.ClusterView.Selection;
+import io.leveret.node.control.view.ConnectivityReader;
 import io.leveret.node.control.view.Totals;
 import io.leveret.node.metrics.LocalFigures;
 import io.leveret.node.metrics.NodeReport;
@@ -169,16 +172,18 @@ public final class OverviewResource {
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
         Map<String, NodeReport> reports = new HashMap<>();
-        cluster.reports(Set.of(Part.NODE, Part.SET_ASIDE), Selection.ALL.withSamples(request))
-                .forEach(report -> reports.put(report.node(), report));
+        List<NodeReport> responses =
+                cluster.reports(Set.of(Part.NODE, Part.SET_ASIDE), Selection.ALL.withSamples(request));
+        responses.forEach(report -> reports.put(report.node(), report));
+        Connectivity connectivity = new ConnectivityReader(cluster, image).from(responses);
         List<NodeView> list = new ArrayList<>();
         for (ClusterNode node : image.nodes().values()) {
-            list.add(view(node, reports.get(node.name().value()), image.load(node.name())));
+            list.add(view(node, reports.get(node.name().value()), image.load(node.name()), connectivity));
         }
         return list;
     }
 
-    private NodeView view(ClusterNode node, @Nullable NodeReport report, NodeLoad load) {
+    private NodeView view(ClusterNode node, @Nullable NodeReport report, NodeLoad load, Connectivity connectivity) {
         ControlScope scope = resources.scope();
         boolean isSelf = node.name().equals(scope.store().localNode());
         NodeFigures figures = report == null ? null : report.figures();
@@ -186,7 +191,9 @@ public final class OverviewResource {
                 node.name().value(),
                 "disc",
                 node.isLive() && (isSelf || report != null),
-                List.of(),
+                connectivity.partitionedFrom(node.name()).stream()
+                        .map(NodeName::value)
+                        .toList(),
                 figures,
                 node.role(),
                 scope.store().cluster().zone(node.name()),

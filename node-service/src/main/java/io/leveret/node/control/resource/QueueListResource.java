@@ -63,14 +63,14 @@ public final class QueueListResource {
         ClusterImage image = cluster.image();
         List<NodeReport> faults = reports(cluster, new QueueNames(Map.of()));
         return Answer.of(QueueGroups.of(
-                image, new QueueViews(cluster.scope(), image, faults), SyncProgress.of(cluster, image, Selection.ALL)));
+                image, new QueueViews(cluster, image, faults), SyncProgress.of(cluster, image, Selection.ALL)));
     }
 
     private Answer rows(ControlRequest request) {
         QueueNames names = names(request);
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
-        QueueViews views = new QueueViews(cluster.scope(), image, reports(cluster, names));
+        QueueViews views = new QueueViews(cluster, image, reports(cluster, names));
         List<QueuePlacement> placements = placements(image, names);
         Map<QueueName, Map<NodeName, MirrorProgress>> progress =
                 placements.stream().anyMatch(each -> SyncProgress.isBehind(image, each))

@@ -101,7 +101,7 @@ public final class QueueResource {
         List<NodeReport> reports = request.flag("disable_stats")
                 ? List.of()
                 : cluster.reports(Set.of(Part.QUEUES), selection.withSamples(request, queues.size()));
-        QueueViews views = new QueueViews(cluster.scope(), image, reports);
+        QueueViews views = new QueueViews(cluster, image, reports);
         Map<QueueName, Map<NodeName, MirrorProgress>> progress =
                 request.flag("disable_stats") ? Map.of() : SyncProgress.of(cluster, image, selection);
         List<QueueView> list = new ArrayList<>();
@@ -121,7 +121,7 @@ public final class QueueResource {
         List<NodeReport> reports = isPlain
                 ? List.of()
                 : cluster.reports(Set.of(Part.QUEUES, Part.CHANNELS), new Selection(null, name).withSamples(request));
-        QueueViews views = new QueueViews(cluster.scope(), image, reports);
+        QueueViews views = new QueueViews(cluster, image, reports);
         List<ConsumerView> consumers = new ArrayList<>();
         Consumers.of(reports, views).stream()
                 .filter(consumer -> consumer.queue().name().equals(name.value())

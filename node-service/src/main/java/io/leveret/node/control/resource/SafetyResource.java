@@ -5,6 +5,7 @@ import io.leveret.model.QueueName;
 import io.leveret.model.control.WhatIf;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.safety.Connectivity;
 import io.leveret.node.cluster.safety.Forecast;
 import io.leveret.node.cluster.safety.Safety;
 import io.leveret.node.control.http.Answer;
@@ -14,6 +15,7 @@ import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.scope.LedQueues.MirrorProgress;
 import io.leveret.node.control.view.ClusterView.Selection;
+import io.leveret.node.control.view.ConnectivityReader;
 import io.leveret.node.control.view.SyncProgress;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +52,8 @@ public final class SafetyResource {
                 .distinct()
                 .toList();
         Forecast.Departure departure = stopped.isEmpty() ? Forecast.Departure.LOSS : Forecast.Departure.STOP;
-        return Answer.of(new Forecast(image, departure, nodes)
+        Connectivity connectivity = new ConnectivityReader(resources.cluster(), image).readAndProbe();
+        return Answer.of(new Forecast(image, connectivity, departure, nodes)
                 .report(resources.scope().voters().get()));
     }
 

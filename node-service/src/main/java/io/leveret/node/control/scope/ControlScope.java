@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 public record ControlScope(
         MetadataStore store,
         Supplier<Set<NodeName>> voters,
+        PeerLinkStatus peerLinks,
         VirtualHosts vhosts,
         QueueDirectory queues,
         Authenticator authenticator,

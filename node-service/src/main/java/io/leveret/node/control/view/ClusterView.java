@@ -16,6 +16,8 @@ import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.http.PeerControl;
 import io.leveret.node.control.scope.ControlScope;
+import io.leveret.node.control.scope.PeerLinkStatus;
+import io.leveret.node.metrics.LinkReport;
 import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.NodeReport.Part;
 import io.leveret.node.metrics.QueueFault;
@@ -193,7 +195,15 @@ public final class ClusterView {
                 .collect(Collectors.toSet());
         return scope.figures()
                 .report(parts, led, owners, selection.queue, selection.windows)
+                .thenApply(report -> report.withLinks(linkReport()))
                 .toCompletableFuture();
+    }
+
+    private LinkReport linkReport() {
+        PeerLinkStatus links = scope.peerLinks();
+        return new LinkReport(
+                links.broken().stream().map(NodeName::value).sorted().toList(),
+                links.reachesMajority() && !scope.listeners().areSuspended());
     }
 
     private List<QueueFault> faults(Selection selection) {
@@ -218,18 +228,24 @@ public final class ClusterView {
     public <T> List<T> answers(CompletableFuture<T> own, String path, Object question, Class<T> type) {
         byte[] body = Json.bytes(question);
         return ofLiveNodes(
-                own,
-                node -> peers.ask(scope.store().cluster(), node, "POST", path, body)
-                        .<@Nullable T>thenApply(
-                                answer -> answer.status() == 200 ? Json.MAPPER.readValue(answer.body(), type) : null)
-                        .toCompletableFuture());
+                own, node -> query(node, "POST", path, body, response -> Json.MAPPER.readValue(response, type)));
+    }
+
+    /** Sends a read-only request. Completes with null unless the response has status 200. */
+    <T> CompletableFuture<@Nullable T> query(
+            NodeName node, String method, String path, byte[] body, Function<byte[], T> parser) {
+        return new PeerQueries(scope, peers)
+                .send(node, method, path, body)
+                .<@Nullable T>thenApply(response -> response == null ? null : parser.apply(response));
     }
 
     private <T> List<T> ofLiveNodes(CompletableFuture<T> own, Function<NodeName, CompletableFuture<@Nullable T>> ask) {
         List<CompletableFuture<@Nullable T>> asked = new ArrayList<>();
         asked.add(own.thenApply(answer -> answer));
         others().forEach(node -> asked.add(ask.apply(node)));
-        return answered(asked).stream().filter(Objects::nonNull).toList();
+        return answered(asked, REPORT_MILLIS_MAX).stream()
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     private CompletableFuture<@Nullable NodeReport> remote(NodeName node, Set<Part> parts, Selection selection) {
@@ -248,18 +264,19 @@ public final class ClusterView {
             query += "&" + each.getKey().age() + "=" + each.getValue().ageSeconds();
             query += "&" + each.getKey().interval() + "=" + each.getValue().everySeconds();
         }
-        return peers.ask(scope.store().cluster(), node, "GET", "/node/report" + query, new byte[0])
-                .thenApply(answer ->
-                        answer.status() == 200 ? Json.MAPPER.readValue(answer.body(), NodeReport.class) : null)
-                .toCompletableFuture();
+        return query(
+                node,
+                "GET",
+                "/node/report" + query,
+                new byte[0],
+                response -> Json.MAPPER.readValue(response, NodeReport.class));
     }
 
     /** The answers to several requests, in the same order. Null for those that fail or take too long. */
-    private static <T> List<@Nullable T> answered(List<CompletableFuture<@Nullable T>> asked) {
+    static <T> List<@Nullable T> answered(List<CompletableFuture<@Nullable T>> asked, long timeoutMillis) {
         List<@Nullable T> answers = new ArrayList<>();
         try {
-            CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-                    .get(REPORT_MILLIS_MAX, TimeUnit.MILLISECONDS);
+            CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new)).get(timeoutMillis, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             // The answers that have arrived are used.
         } catch (InterruptedException e) {
@@ -303,11 +320,9 @@ public final class ClusterView {
         List<NodeName> order = List.copyOf(nodes);
         List<CompletableFuture<@Nullable JsonNode>> asked = new ArrayList<>();
         for (NodeName node : order) {
-            asked.add(peers.ask(scope.store().cluster(), node, "GET", path, new byte[0])
-                    .<@Nullable JsonNode>thenApply(answer -> answer.status() == 200 ? Json.parse(answer.body()) : null)
-                    .toCompletableFuture());
+            asked.add(query(node, "GET", path, new byte[0], Json::parse));
         }
-        List<@Nullable JsonNode> answers = answered(asked);
+        List<@Nullable JsonNode> answers = answered(asked, REPORT_MILLIS_MAX);
         Map<NodeName, JsonNode> told = new LinkedHashMap<>();
         for (int i = 0; i < order.size(); i++) {
             JsonNode answer = answers.get(i);

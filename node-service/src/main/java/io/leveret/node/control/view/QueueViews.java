@@ -16,11 +16,11 @@ import io.leveret.node.broker.definitions.QueueOwner;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
+import io.leveret.node.cluster.safety.Connectivity;
 import io.leveret.node.cluster.safety.QueueCondition;
 import io.leveret.node.cluster.safety.QueueVerdicts;
 import io.leveret.node.cluster.safety.QueueVerdicts.LeaderState;
 import io.leveret.node.cluster.safety.Safety;
-import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.control.scope.LedQueues.MirrorProgress;
 import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.QueueFault;
@@ -38,18 +38,22 @@ import org.jspecify.annotations.Nullable;
 public final class QueueViews {
     private final ClusterImage image;
     private final Safety safety;
-    private final QueueVerdicts verdicts;
+    private final ClusterView cluster;
+    private final List<NodeReport> nodes;
+    private @Nullable QueueVerdicts verdicts;
     private final boolean hasMajority;
     private final Map<QueueName, QueueReport> reports = new HashMap<>();
     private final Map<String, ConnectionReference> owners = new HashMap<>();
     /** What is wrong with the copies of each queue, by node. */
     private final Map<QueueName, Map<String, QueueFault>> faults = new HashMap<>();
 
-    public QueueViews(ControlScope scope, ClusterImage image, List<NodeReport> nodes) {
+    /** @param nodes the reports of all nodes that have responded, or none if they were not asked */
+    public QueueViews(ClusterView cluster, ClusterImage image, List<NodeReport> nodes) {
         this.image = image;
         this.safety = new Safety(image);
-        this.hasMajority = scope.store().hasMajority();
-        this.verdicts = new QueueVerdicts(image, scope.voters().get(), hasMajority);
+        this.hasMajority = cluster.scope().store().hasMajority();
+        this.cluster = cluster;
+        this.nodes = nodes;
         for (NodeReport node : nodes) {
             if (node.owners() != null) {
                 owners.putAll(node.owners());
@@ -238,17 +242,35 @@ public final class QueueViews {
                 placement.isOpened(),
                 placement.abandoned().size(),
                 names(queue.messagesOn(), false),
-                verdicts.of(
-                        queue,
-                        switch (state) {
-                            case "down" -> LeaderState.BROKEN;
-                            case "syncing" -> LeaderState.SYNCHRONISING;
-                            default ->
-                                isAnyMirrorIdle(placement, progress)
-                                        ? LeaderState.NOT_SYNCHRONISING
-                                        : LeaderState.SERVING;
-                        }),
+                verdicts()
+                        .of(
+                                queue,
+                                switch (state) {
+                                    case "down" -> LeaderState.BROKEN;
+                                    case "syncing" -> LeaderState.SYNCHRONISING;
+                                    default ->
+                                        isAnyMirrorIdle(placement, progress)
+                                                ? LeaderState.NOT_SYNCHRONISING
+                                                : LeaderState.SERVING;
+                                }),
                 replicas);
+    }
+
+    /** Created on first use, because it may need requests to the other nodes. */
+    private QueueVerdicts verdicts() {
+        if (verdicts == null) {
+            verdicts = new QueueVerdicts(
+                    image, connectivity(), cluster.scope().voters().get(), hasMajority);
+        }
+        return verdicts;
+    }
+
+    private Connectivity connectivity() {
+        if (!hasMajority) {
+            return Connectivity.COMPLETE; // every verdict is "paused" anyway
+        }
+        ConnectivityReader reader = new ConnectivityReader(cluster, image);
+        return nodes.isEmpty() ? reader.read() : reader.from(nodes);
     }
 
     private static boolean isAnyMirrorIdle(QueuePlacement placement, Map<NodeName, MirrorProgress> progress) {

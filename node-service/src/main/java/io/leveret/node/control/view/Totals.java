@@ -80,7 +80,8 @@ public final class Totals {
                 report.isPaused(),
                 totals,
                 null,
-                null);
+                null,
+                report.links());
     }
 
     /** One report without a name for each vhost. It has the sums of the lengths and counters of its queues. */

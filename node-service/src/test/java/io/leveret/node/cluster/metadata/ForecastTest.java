@@ -10,6 +10,7 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.view.SafetyReason;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.InternalState;
+import io.leveret.node.cluster.safety.Connectivity;
 import io.leveret.node.cluster.safety.DrainForecast;
 import io.leveret.node.cluster.safety.Forecast;
 import io.leveret.node.cluster.safety.Forecast.Departure;
@@ -47,7 +48,7 @@ class ForecastTest {
     }
 
     private SafetyReason reason() {
-        return new QueueVerdicts(s.image, VOTERS, true)
+        return new QueueVerdicts(s.image, Connectivity.COMPLETE, VOTERS, true)
                 .of(condition(), LeaderState.SERVING)
                 .knownReason();
     }
@@ -62,14 +63,14 @@ class ForecastTest {
         assertThat(reason()).isEqualTo(SafetyReason.NOT_SYNCHRONISED);
         s.policy(Map.of("ha-mode", "all", "ha-sync-mode", "automatic"));
         assertThat(reason()).isEqualTo(SafetyReason.SYNCING);
-        assertThat(new QueueVerdicts(s.image, VOTERS, true)
+        assertThat(new QueueVerdicts(s.image, Connectivity.COMPLETE, VOTERS, true)
                         .of(condition(), LeaderState.NOT_SYNCHRONISING)
                         .knownReason())
                 .as("after cancel_sync_queue")
                 .isEqualTo(SafetyReason.NOT_SYNCHRONISED);
         s.join("q", "b");
         assertThat(reason()).isEqualTo(SafetyReason.MIRRORED);
-        assertThat(new QueueVerdicts(s.image, VOTERS, false)
+        assertThat(new QueueVerdicts(s.image, Connectivity.COMPLETE, VOTERS, false)
                         .of(condition(), LeaderState.SERVING)
                         .knownReason())
                 .isEqualTo(SafetyReason.NO_MAJORITY);
@@ -143,7 +144,8 @@ class ForecastTest {
         zones("x", "x", "y");
         s.policy(Map.of("ha-mode", "exactly", "ha-params", 3L, "ha-min-in-sync", 2L));
         s.declare("q", true, "a", "b", "c");
-        assertThat(new QueueVerdicts(s.image, s.image.nodes().keySet(), true)
+        assertThat(new QueueVerdicts(
+                                s.image, Connectivity.COMPLETE, s.image.nodes().keySet(), true)
                         .of(condition(), LeaderState.SERVING)
                         .knownReason())
                 .isEqualTo(SafetyReason.QUORUM_IN_ZONE);

@@ -36,6 +36,7 @@ import io.leveret.node.cluster.placement.DeclarationPlacement;
 import io.leveret.node.cluster.placement.MirrorPlacement;
 import io.leveret.node.cluster.placement.PlacementForecast;
 import io.leveret.node.cluster.placement.PlannedLoads;
+import io.leveret.node.cluster.safety.Connectivity;
 import io.leveret.node.cluster.safety.PolicyForecast;
 import io.leveret.node.cluster.safety.QueueVerdicts;
 import io.leveret.node.cluster.safety.Safety;
@@ -133,7 +134,8 @@ class OddDefinitionsTest {
         assertThat(plans.failures()).map(Plans.Failure::cause).allMatch(Objects::isNull);
         DefinitionsImage definitions = image.definitions();
         Safety safety = new Safety(image);
-        QueueVerdicts verdicts = new QueueVerdicts(image, image.nodes().keySet(), true);
+        QueueVerdicts verdicts =
+                new QueueVerdicts(image, Connectivity.COMPLETE, image.nodes().keySet(), true);
         for (QueuePlacement each : image.placements().values()) {
             QueueDefinition queue = definitions.queue(each.queue());
             EffectivePolicy policy = policies.forQueue(definitions, queue);

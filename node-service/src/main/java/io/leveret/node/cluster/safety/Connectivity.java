@@ -1,0 +1,111 @@
+package io.leveret.node.cluster.safety;
+
+import io.leveret.model.Majority;
+import io.leveret.model.NodeName;
+import io.leveret.model.view.BrokenLink;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.metadata.Replica;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * The state of the network between the nodes that the metadata records as live. Immutable.
+ *
+ * @param brokenLinks links between nodes that both respond
+ * @param silent nodes that do not respond. They may have failed, so their links count neither as working nor as broken.
+ */
+public record Connectivity(List<BrokenLink> brokenLinks, List<NodeName> silent) {
+    /** All live nodes reach each other. */
+    public static final Connectivity COMPLETE = new Connectivity(List.of(), List.of());
+
+    /** @param reported by either end. Of several reports about one link, the first provides the cause. */
+    public static Connectivity of(Collection<BrokenLink> reported, Collection<NodeName> silent) {
+        Set<BrokenLink> distinct =
+                new TreeSet<>(Comparator.comparing(BrokenLink::node).thenComparing(BrokenLink::peer));
+        distinct.addAll(reported);
+        return new Connectivity(
+                notInvolving(distinct, silent), silent.stream().sorted().toList());
+    }
+
+    private static List<BrokenLink> notInvolving(Collection<BrokenLink> links, Collection<NodeName> nodes) {
+        return links.stream()
+                .filter(link -> nodes.stream().map(NodeName::value).noneMatch(link::involves))
+                .toList();
+    }
+
+    /** The connectivity of the nodes that remain when these have left. */
+    Connectivity without(Collection<NodeName> nodes) {
+        return new Connectivity(
+                notInvolving(brokenLinks, nodes),
+                silent.stream().filter(node -> !nodes.contains(node)).toList());
+    }
+
+    public boolean isComplete() {
+        return brokenLinks.isEmpty() && silent.isEmpty();
+    }
+
+    /** The nodes to which this one has a broken link, sorted by name. */
+    public List<NodeName> partitionedFrom(NodeName node) {
+        return brokenLinks.stream()
+                .filter(link -> link.involves(node.value()))
+                .map(link -> new NodeName(link.node().equals(node.value()) ? link.peer() : link.node()))
+                .toList();
+    }
+
+    /** One message for each broken link and each silent node, with the next step. */
+    public List<String> problems() {
+        return Stream.concat(
+                        brokenLinks.stream().map(BrokenLink::describe),
+                        silent.stream()
+                                .map(node -> node + " does not respond, so its state is unknown."
+                                        + " Wait until it responds or is recorded as down."))
+                .toList();
+    }
+
+    /** Whether some voter could be elected: it is known to reach a majority, including itself. */
+    boolean hasMajority(ClusterImage image, Collection<NodeName> voters) {
+        List<NodeName> available = voters.stream()
+                .filter(node -> image.isLive(node) && !silent.contains(node))
+                .toList();
+        return available.stream()
+                .map(this::partitionedFrom)
+                .anyMatch(unreachable -> available.stream()
+                                .filter(node -> !unreachable.contains(node))
+                                .count()
+                        >= Majority.of(voters.size()));
+    }
+
+    /** The placement once the leader has removed the mirrors that it cannot reach from the in-sync set. */
+    QueuePlacement withoutUnreachableMirrors(QueuePlacement queue) {
+        NodeName leader = queue.leader();
+        if (leader == null || brokenLinks.isEmpty()) {
+            return queue;
+        }
+        List<NodeName> unreachable = partitionedFrom(leader);
+        return new QueuePlacement(
+                queue.queue(),
+                queue.incarnation(),
+                queue.epoch(),
+                leader,
+                queue.version(),
+                queue.isOpened(),
+                queue.lossyEpoch(),
+                queue.isStopped(),
+                queue.replicas().stream()
+                        .map(each -> each.isInSync() && unreachable.contains(each.node())
+                                ? new Replica(
+                                        each.node(),
+                                        each.generation(),
+                                        queue.version(),
+                                        false,
+                                        false,
+                                        each.isAbandoned())
+                                : each)
+                        .toList());
+    }
+}

@@ -1,0 +1,62 @@
+package io.leveret.node.cluster.safety;
+
+import io.leveret.model.NodeName;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import java.util.Collection;
+import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a node with a broken link leaves the load balancer. It does so only if its own clients are affected, and
+ * only in favour of a node that reaches more queue leaders. The best-connected node therefore always stays ready.
+ * Deterministic, no I/O. Not thread-safe.
+ */
+public final class ReadinessRule {
+    private @Nullable NodeName alternative;
+
+    /**
+     * A node becomes unready if the alternative misses at most half as many leaders, and stays so while it misses fewer. This
+     * hysteresis prevents flapping when queues are declared and deleted, or when the affected clients move away.
+     *
+     * @param serving the nodes that accept clients
+     * @param areClientsAffected whether a client of this node uses a queue whose leader is unreachable
+     */
+    public void update(
+            NodeName self,
+            ClusterImage image,
+            Connectivity connectivity,
+            Collection<NodeName> serving,
+            boolean areClientsAffected) {
+        NodeName best = serving.stream()
+                .filter(node -> canServe(image, node))
+                .min(Comparator.comparingInt((NodeName node) -> unreachableLeaders(image, connectivity, node))
+                        .thenComparing(Comparator.naturalOrder()))
+                .orElse(null);
+        int own = unreachableLeaders(image, connectivity, self);
+        int fewest = best == null ? own : unreachableLeaders(image, connectivity, best);
+        boolean isUnready = fewest < own && (alternative != null || (areClientsAffected && 2 * fewest <= own));
+        alternative = isUnready ? best : null;
+    }
+
+    /** Called when none of the node's links is broken. */
+    public void reset() {
+        alternative = null;
+    }
+
+    /** The node that clients should use instead, or null if this node is ready. */
+    public @Nullable NodeName alternative() {
+        return alternative;
+    }
+
+    private static boolean canServe(ClusterImage image, NodeName name) {
+        ClusterNode node = image.node(name);
+        return node != null && node.canHoldQueues() && !node.isDraining();
+    }
+
+    private static int unreachableLeaders(ClusterImage image, Connectivity connectivity, NodeName node) {
+        return connectivity.partitionedFrom(node).stream()
+                .mapToInt(peer -> image.load(peer).leaders())
+                .sum();
+    }
+}

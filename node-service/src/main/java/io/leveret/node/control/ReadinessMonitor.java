@@ -1,0 +1,96 @@
+package io.leveret.node.control;
+
+import io.leveret.model.NodeName;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.safety.ReadinessRule;
+import io.leveret.node.control.http.PeerControl;
+import io.leveret.node.control.scope.ControlScope;
+import io.leveret.node.control.scope.NodeControl;
+import io.leveret.node.control.view.ClusterView;
+import io.leveret.node.control.view.ConnectivityReader;
+import io.leveret.node.metrics.LinkReport;
+import io.leveret.node.metrics.NodeReport;
+import io.leveret.node.runtime.Containment;
+import io.leveret.node.runtime.FaultHandler;
+import io.leveret.node.runtime.Worker;
+import java.time.Duration;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells the readiness probe whether this node's links allow it to serve clients. While one of them is broken, it polls the other
+ * nodes on its own thread and applies the {@link ReadinessRule}. Otherwise it sends no requests. Thread-safe.
+ */
+public final class ReadinessMonitor implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ReadinessMonitor.class);
+    private static final long POLL_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private final NodeControl node;
+    private final PeerControl peers;
+    private final ReadinessRule rule = new ReadinessRule();
+    private final Worker worker;
+    private volatile boolean hasBetterAlternative;
+
+    public ReadinessMonitor(NodeControl node, PeerControl peers, FaultHandler faults) {
+        this.node = node;
+        this.peers = peers;
+        this.worker = Worker.start("readiness", this::poll, faults);
+    }
+
+    /** Never blocks. */
+    public boolean isReady() {
+        ControlScope scope = node.scope();
+        return scope != null && scope.peerLinks().reachesMajority() && !hasBetterAlternative;
+    }
+
+    private long poll() {
+        ControlScope scope = node.scope();
+        if (scope == null || scope.peerLinks().broken().isEmpty()) {
+            rule.reset();
+        } else if (hasBetterAlternative || scope.peerLinks().areClientsAffected()) {
+            Throwable failure = Containment.faultOf(() -> compareWithPeers(scope));
+            if (failure != null) {
+                LOG.debug("cannot read the links of the other nodes", failure);
+                rule.reset();
+            }
+        }
+        NodeName alternative = rule.alternative();
+        if (scope != null && alternative != null && !hasBetterAlternative) {
+            LOG.warn(
+                    "this node reports itself as not ready: its clients use queues on {}, to which its link is broken."
+                            + " Clients should connect to {}. Run cluster_status, and repair the network",
+                    scope.peerLinks().broken(),
+                    alternative);
+        } else if (alternative == null && hasBetterAlternative) {
+            LOG.info("broken links no longer affect this node's readiness: no other node reaches more queue leaders");
+        }
+        hasBetterAlternative = alternative != null;
+        return POLL_NANOS;
+    }
+
+    private void compareWithPeers(ControlScope scope) {
+        ClusterImage image = scope.store().cluster();
+        ConnectivityReader reader = new ConnectivityReader(new ClusterView(scope, peers), image);
+        List<NodeReport> reports = reader.reports();
+        rule.update(
+                scope.store().localNode(),
+                image,
+                reader.from(reports),
+                reports.stream()
+                        .filter(ReadinessMonitor::acceptsClients)
+                        .map(report -> new NodeName(report.node()))
+                        .toList(),
+                scope.peerLinks().areClientsAffected());
+    }
+
+    private static boolean acceptsClients(NodeReport report) {
+        LinkReport links = report.links();
+        return !report.isPaused() && (links == null || links.acceptsClients());
+    }
+
+    @Override
+    public void close() {
+        worker.close();
+    }
+}

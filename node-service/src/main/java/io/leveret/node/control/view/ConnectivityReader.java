@@ -1,0 +1,115 @@
+package io.leveret.node.control.view;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.view.BrokenLink;
+import io.leveret.model.view.UnreachablePorts;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.safety.Connectivity;
+import io.leveret.node.control.http.Json;
+import io.leveret.node.control.view.ClusterView.Selection;
+import io.leveret.node.metrics.LinkReport;
+import io.leveret.node.metrics.NodeReport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the {@link Connectivity} of the live nodes from their reports. Its methods block for a few seconds at most. */
+public record ConnectivityReader(ClusterView cluster, ClusterImage image) {
+    private static final String PORTS = "/node/process/unreachable-ports";
+
+    /** Without the other ports, two nodes still replicate and vote. */
+    private static final Set<String> ESSENTIAL_PROTOCOLS = Set.of("link", "Raft");
+
+    /** A probe of a port that drops packets takes three seconds. */
+    private static final long MAX_PROBE_MILLIS = 5_000;
+
+    /** The reports of all live nodes, with nothing but their links. */
+    public List<NodeReport> reports() {
+        return cluster.reports(Set.of(), Selection.ALL);
+    }
+
+    public Connectivity read() {
+        return from(reports());
+    }
+
+    /**
+     * Either end of a link can report it. Releases before 1.2.0 report none, so two such nodes are asked to probe their ports.
+     *
+     * @param reports those of all nodes that have responded
+     */
+    public Connectivity from(List<NodeReport> reports) {
+        List<NodeName> older = reports.stream()
+                .filter(report -> report.links() == null)
+                .map(report -> new NodeName(report.node()))
+                .toList();
+        return combine(reports, probe(older.size() > 1 ? older : List.of()));
+    }
+
+    /**
+     * Also has every node probe the ports of the others, as a check before maintenance must. This finds a link that broke a moment
+     * ago, and a blocked Raft port between two followers, which only the next election would use.
+     */
+    public Connectivity readAndProbe() {
+        List<NodeName> live = liveNodes();
+        Map<String, CompletableFuture<@Nullable List<BrokenLink>>> probes = probe(live.size() > 1 ? live : List.of());
+        return combine(reports(), probes);
+    }
+
+    private Connectivity combine(
+            List<NodeReport> reports, Map<String, CompletableFuture<@Nullable List<BrokenLink>>> probes) {
+        Set<String> responding = reports.stream().map(NodeReport::node).collect(Collectors.toSet());
+        probes.keySet().retainAll(responding);
+        List<BrokenLink> broken = new ArrayList<>();
+        for (List<BrokenLink> found : ClusterView.answered(List.copyOf(probes.values()), MAX_PROBE_MILLIS)) {
+            if (found != null) {
+                broken.addAll(found);
+            }
+        }
+        for (NodeReport report : reports) {
+            LinkReport links = report.links();
+            if (links != null) {
+                links.broken()
+                        .forEach(peer -> broken.add(BrokenLink.between(report.node(), peer, BrokenLink.LINK_DOWN)));
+            }
+        }
+        broken.removeIf(link -> !isStillLive(link.node()) || !isStillLive(link.peer()));
+
+        return Connectivity.of(
+                broken,
+                liveNodes().stream()
+                        .filter(node -> !responding.contains(node.value()))
+                        .toList());
+    }
+
+    private List<NodeName> liveNodes() {
+        return image.nodes().keySet().stream().filter(image::isLive).sorted().toList();
+    }
+
+    /** A node that has stopped since the image was read refuses connections, which is not a partition. */
+    private boolean isStillLive(String name) {
+        NodeName node = new NodeName(name);
+        return image.isLive(node) && cluster.scope().store().cluster().isLive(node);
+    }
+
+    /** Sorted by node, so that every node takes the cause of a link from the same probe. */
+    private Map<String, CompletableFuture<@Nullable List<BrokenLink>>> probe(List<NodeName> nodes) {
+        Map<String, CompletableFuture<@Nullable List<BrokenLink>>> probes = new TreeMap<>();
+        for (NodeName node : nodes) {
+            probes.put(node.value(), cluster.query(node, "GET", PORTS, new byte[0], ConnectivityReader::brokenLinks));
+        }
+        return probes;
+    }
+
+    private static List<BrokenLink> brokenLinks(byte[] response) {
+        return Stream.of(Json.MAPPER.readValue(response, UnreachablePorts[].class))
+                .filter(each -> each.ports().stream().anyMatch(port -> ESSENTIAL_PROTOCOLS.contains(port.protocol())))
+                .map(each -> BrokenLink.between(each.from(), each.to(), each.describe()))
+                .toList();
+    }
+}

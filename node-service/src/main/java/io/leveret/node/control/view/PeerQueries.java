@@ -1,0 +1,61 @@
+package io.leveret.node.control.view;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.PercentEncoding;
+import io.leveret.node.control.http.PeerControl;
+import io.leveret.node.control.http.PeerControl.PeerAnswer;
+import io.leveret.node.control.scope.ControlScope;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends read-only requests to other nodes. If a node cannot be reached directly, a third node relays the request, so that all
+ * nodes give the same responses during a partial partition. Thread-safe.
+ */
+record PeerQueries(ControlScope scope, PeerControl peers) {
+    /** Completes with the body of the response, or with null if no route produces status 200. Never fails. */
+    CompletableFuture<byte @Nullable []> send(NodeName node, String method, String path, byte[] body) {
+        CompletableFuture<PeerAnswer> direct = sendDirectly(node, method, path, body);
+        if (node.equals(scope.store().localNode()) || scope.peerLinks().isConnected(node)) {
+            return direct.thenApply(PeerQueries::bodyIfOk)
+                    .exceptionallyCompose(failure -> relay(node, method, path, body));
+        }
+        // The direct request will probably time out, but the relays may be too old to help.
+        return firstNonNull(orNull(direct), relay(node, method, path, body));
+    }
+
+    /** Tries the connected nodes in turn. One that has no link to the target refuses immediately. */
+    private CompletableFuture<byte @Nullable []> relay(NodeName target, String method, String path, byte[] body) {
+        String relayPath =
+                PercentEncoding.path("node", "relay", target.value()) + "?path=" + PercentEncoding.encode(path);
+        CompletableFuture<byte @Nullable []> result = CompletableFuture.completedFuture(null);
+        for (NodeName relay : scope.store().cluster().liveBesides(scope.store().localNode())) {
+            if (!relay.equals(target) && scope.peerLinks().isConnected(relay)) {
+                result = result.thenCompose(response -> response == null
+                        ? orNull(sendDirectly(relay, method, relayPath, body))
+                        : CompletableFuture.completedFuture(response));
+            }
+        }
+        return result;
+    }
+
+    private CompletableFuture<PeerAnswer> sendDirectly(NodeName node, String method, String path, byte[] body) {
+        return peers.ask(scope.store().cluster(), node, method, path, body).toCompletableFuture();
+    }
+
+    private static CompletableFuture<byte @Nullable []> orNull(CompletableFuture<PeerAnswer> request) {
+        return request.thenApply(PeerQueries::bodyIfOk).exceptionally(failure -> null);
+    }
+
+    private static byte @Nullable [] bodyIfOk(PeerAnswer response) {
+        return response.status() == 200 ? response.body() : null;
+    }
+
+    private static CompletableFuture<byte @Nullable []> firstNonNull(
+            CompletableFuture<byte @Nullable []> one, CompletableFuture<byte @Nullable []> other) {
+        return one.applyToEither(other, first -> first)
+                .thenCompose(first -> first == null
+                        ? one.thenCombine(other, (a, b) -> a == null ? b : a)
+                        : CompletableFuture.completedFuture(first));
+    }
+}

@@ -1,0 +1,24 @@
+package io.leveret.model.view;
+
+/** Two running nodes that cannot reach each other. A failure in one direction is enough, so the order of the nodes has no meaning. */
+public record BrokenLink(String node, String peer, String cause) {
+    /** The cause if no port has been probed. */
+    public static final String LINK_DOWN = "their link is down, or keeps breaking";
+
+    public static final String ADVICE =
+            "Repair the network between them, or stop one of the two. Until then, stop no other node.";
+
+    /** Sorts the two names, so that both nodes report the same link. */
+    public static BrokenLink between(String one, String other, String cause) {
+        return one.compareTo(other) < 0 ? new BrokenLink(one, other, cause) : new BrokenLink(other, one, cause);
+    }
+
+    public boolean involves(String name) {
+        return node.equals(name) || peer.equals(name);
+    }
+
+    /** Names the nodes, the cause and the next step. */
+    public String describe() {
+        return node + " and " + peer + " are running, but cannot reach each other: " + cause + ". " + ADVICE;
+    }
+}
