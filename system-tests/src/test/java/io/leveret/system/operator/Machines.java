@@ -25,13 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class Machines implements AutoCloseable {
     static final List<Integer> NODES = List.of(1, 2, 3);
 
-    /** Short timeouts make short rounds. */
-    private static final Map<String, String> SETTINGS = Map.of(
-            "LEVERET_DISK_FREE_LIMIT", "20MB",
-            "LEVERET_NET_TICKTIME", "3",
-            "LEVERET_MIRROR_DEADLINE_SECONDS", "2",
-            "LEVERET_PUBLISH_DEADLINE_SECONDS", "3",
-            "LEVERET_STOP_SYNC_SECONDS", "2");
+    private static final Map<String, String> SETTINGS = Map.of("LEVERET_DISK_FREE_LIMIT", "20MB");
 
     /** How nodes with an empty data folder find their cluster. */
     enum Formation {

@@ -12,6 +12,9 @@ import java.util.concurrent.FutureTask;
  * and ends by itself. So it meets the same step on a fast and on a slow machine. It has a thread of its own.
  */
 final class Mishap {
+    /** Long enough for the majority to record the isolated node as down, and for that node to pause. */
+    private static final int MAX_PARTITION_MILLIS = 18_000;
+
     private final Machines machines;
     private final boolean isPartition;
     private final List<Integer> targets;
@@ -29,7 +32,7 @@ final class Mishap {
                 .get(random.nextInt(5));
         stepsLeft = new CountDownLatch(1 + random.nextInt(steps));
         delayMillis = random.nextInt(2_500);
-        lastsMillis = isPartition ? random.nextInt(1_000, 7_000) : random.nextInt(2_000);
+        lastsMillis = isPartition ? random.nextInt(1_000, MAX_PARTITION_MILLIS) : random.nextInt(2_000);
     }
 
     void start() {

@@ -26,7 +26,7 @@ import tools.jackson.databind.JsonNode;
 
 /** A cluster while an {@link OperatorFault} strikes it: the steps that the operator can take. One thread. */
 final class OperatorScene {
-    private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("operator.patience", 90));
+    private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("operator.patience", 150));
     private static final long LOOK_MILLIS = 150;
 
     private final Machines machines;
