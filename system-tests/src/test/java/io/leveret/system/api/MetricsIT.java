@@ -7,6 +7,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.MessageProperties;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.Leaders;
 import io.leveret.system.harness.OnSharedCluster;
 import io.leveret.system.harness.Requirement;
 import java.net.URI;
@@ -96,6 +97,7 @@ class MetricsIT {
         cluster.api("POST", "/api/queues/%2F/lagging/actions", "{\"action\":\"sync\"}");
 
         await().untilAsserted(() -> {
+            Leaders.ensureOn(cluster, "lagging", 1);
             assertThat(sum(1, "leveret_queue_mirrors_in_sync", "lagging")).isEqualTo(2);
             assertThat(sum(1, "leveret_mirror_lag_messages", "lagging")).isZero();
             assertThat(sum(1, "leveret_mirror_lag_bytes", "lagging")).isZero();

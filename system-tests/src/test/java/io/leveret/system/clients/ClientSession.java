@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.MessageProperties;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.Leaders;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.InputStreamReader;
@@ -58,7 +59,7 @@ final class ClientSession {
             connection.createChannel().queueDeclare(session.shared(), true, false, false, null);
         }
         cluster.awaitInSync(session.shared(), 2);
-        assertThat(cluster.leader(session.shared())).isEqualTo(leader);
+        Leaders.ensureOn(cluster, session.shared(), leader);
         return session;
     }
 

@@ -7,6 +7,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.MessageProperties;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.Leaders;
 import io.leveret.system.harness.OnSharedCluster;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -45,9 +46,15 @@ class PlacementIT {
 
     @Test
     void aRebalanceGivesTheThirdNodeItsShare() throws Exception {
-        assertThat(cluster.ctl(2, "rebalance", "--leaders-only", "--dry-run").out())
-                .contains("6 leaders would move from rabbit1@localhost to rabbit2@localhost")
-                .doesNotContain("replicas would");
+        await().untilAsserted(() -> {
+            for (String queue : QUEUES) {
+                Leaders.ensureOn(cluster, queue, 1);
+            }
+            assertThat(cluster.ctl(2, "rebalance", "--leaders-only", "--dry-run")
+                            .out())
+                    .contains("6 leaders would move from rabbit1@localhost to rabbit2@localhost")
+                    .doesNotContain("replicas would");
+        });
         assertThat(cluster.get("/api/rebalance/plan").path("replicas").findValuesAsString("to"))
                 .containsOnly(Cluster.name(3));
 

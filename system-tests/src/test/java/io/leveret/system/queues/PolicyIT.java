@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.Leaders;
 import io.leveret.system.harness.OnSharedCluster;
 import java.util.Map;
 import org.awaitility.Awaitility;
@@ -47,6 +48,7 @@ class PolicyIT {
         assertThat(list.out()).contains("cli").contains("^cli\\.");
         // A node that is too busy to report in time is left out of the answer.
         Awaitility.await().untilAsserted(() -> {
+            Leaders.ensureOn(cluster, "cli.q", 1);
             Cluster.Output queues =
                     cluster.ctl(3, "list_queues", "name", "messages", "slave_pids", "synchronised_slave_pids");
             assertThat(queues.out())

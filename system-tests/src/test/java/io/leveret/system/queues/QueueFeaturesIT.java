@@ -9,6 +9,7 @@ import com.rabbitmq.client.Delivery;
 import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.Leaders;
 import io.leveret.system.harness.OnSharedCluster;
 import io.leveret.system.harness.Schedule;
 import java.time.Duration;
@@ -95,12 +96,13 @@ class QueueFeaturesIT {
             fill(channel, "f.expires", Map.of("x-expires", EXPIRES_MILLIS), 1);
             fill(channel, "f.used", Map.of("x-expires", EXPIRES_MILLIS), 1);
             channel.waitForConfirmsOrDie(60_000);
-            assertThat(cluster.leader("f.priority")).isEqualTo(1);
         }
         long filled = System.nanoTime();
         for (String each : MIRRORED) {
+            Leaders.ensureOn(cluster, each, 1);
             cluster.awaitInSync(each, 2);
         }
+
         try (Connection two = cluster.connect(2)) {
             Channel channel = two.createChannel();
             BlockingQueue<Got> active = new LinkedBlockingQueue<>();

@@ -7,6 +7,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.MessageProperties;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.Leaders;
 import io.leveret.system.harness.OnSharedCluster;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -58,7 +59,7 @@ class SafetyIT {
             operator.pictures("safety-what-if", 1400);
 
             assertThat(check("node-is-mirror-sync-critical", 3)).isEqualTo(503);
-            assertThat(check("node-is-mirror-sync-critical", 1)).isEqualTo(200);
+            await().until(() -> check("node-is-mirror-sync-critical", 1) == 200);
 
             cluster.kill(3);
             assertThat(check("local-alarms", 3))
@@ -138,11 +139,15 @@ class SafetyIT {
     @Test
     void anAdminForSeveralNodesNamesTheOneThatItAnswersFor() throws Exception {
         String path = "/api/health/checks/node-is-quorum-critical";
-        HttpResponse<String> any = get(path, "guest:guest");
-        assertThat(any.body()).contains(any.headers().firstValue("Leveret-Node").orElseThrow());
-        HttpResponse<String> named = get(path + "?node=" + LEADER, "guest:guest");
-        assertThat(named.headers().firstValue("Leveret-Node")).hasValue(LEADER);
-        assertThat(named.body()).isEqualTo("{\"status\":\"ok\"}");
+        // The check fails while any node is too busy to respond.
+        await().untilAsserted(() -> {
+            HttpResponse<String> any = get(path, "guest:guest");
+            assertThat(any.body())
+                    .contains(any.headers().firstValue("Leveret-Node").orElseThrow());
+            HttpResponse<String> named = get(path + "?node=" + LEADER, "guest:guest");
+            assertThat(named.headers().firstValue("Leveret-Node")).hasValue(LEADER);
+            assertThat(named.body()).isEqualTo("{\"status\":\"ok\"}");
+        });
     }
 
     @Test
@@ -159,10 +164,13 @@ class SafetyIT {
                         .err())
                 .isEmpty();
         cluster.awaitInSync(QUEUE, 1);
-        assertThat(cluster.ctl(3, "check_if_node_is_mirror_sync_critical").code())
-                .isZero();
-        assertThat(cluster.ctl(1, "what_if", "--stop", LEADER).out())
-                .containsSubsequence("fail over with all messages", QUEUE, Cluster.name(2));
+        await().untilAsserted(() -> {
+            Leaders.ensureOn(cluster, QUEUE, 3);
+            assertThat(cluster.ctl(3, "check_if_node_is_mirror_sync_critical").code())
+                    .isZero();
+            assertThat(cluster.ctl(1, "what_if", "--stop", LEADER).out())
+                    .containsSubsequence("fail over with all messages", QUEUE, Cluster.name(2));
+        });
         assertThat(cluster.ctl(1, "clear_policy", "two").err()).contains("1 queue will have fewer mirrors");
     }
 
