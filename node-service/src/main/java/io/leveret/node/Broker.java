@@ -223,7 +223,8 @@ final class Broker implements MemberCommands.OpenBroker {
     private LeaseService newLeaseService() {
         LeaseService service = new LeaseService(
                 new LeaseService.Dependencies(store, transport, seen, restorer, data::isKept, loops.next(), clock),
-                config.publishDeadline());
+                config.publishDeadline(),
+                config.netTickTime());
         store.propagateWith(service);
         return service;
     }
@@ -461,12 +462,11 @@ final class Broker implements MemberCommands.OpenBroker {
         waitFor(progress.lastRound(), MARKS_WITHIN, "the progress of the other nodes was not saved");
         if (store.hasMajority()) {
             waitFor(
-                    replicas.stop(MOVE_WITHIN.toNanos()),
+                    replicas.stop(MOVE_WITHIN.toNanos(), leases::release),
                     MOVE_WITHIN.multipliedBy(2),
                     "some queue leaders were not transferred");
         }
 
-        waitFor(leases.release(), CLIENTS_GONE_WITHIN, "the routing lease was not released");
         replicas.deliveredAtStop().storeIn(data.path());
         opened.close();
     }

@@ -58,6 +58,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.Numbering 
     private @Nullable HeldPublishes transaction;
 
     private boolean isBatchEndPlanned;
+    private boolean isHolding;
     private boolean isClosed;
 
     /**
@@ -125,6 +126,11 @@ public final class ChannelPublisher implements Publisher, PublishPath.Numbering 
         return path.isInBatch();
     }
 
+    /** Whether a publish waits for this node's routing lease. */
+    public boolean isHolding() {
+        return isHolding;
+    }
+
     boolean isConfirm() {
         return confirms.isSelected();
     }
@@ -151,7 +157,11 @@ public final class ChannelPublisher implements Publisher, PublishPath.Numbering 
         try {
             routed = admit(content);
         } catch (StaleDefinitionsException e) {
-            channel.await(path.whenCurrent(), current -> admitChecked(content, then, isUpToDate));
+            isHolding = true;
+            channel.await(path.whenCurrent(), current -> {
+                isHolding = false;
+                admitChecked(content, then, isUpToDate);
+            });
             return;
         } catch (BrokerException e) {
             if (e.kind() != BrokerException.Kind.NOT_FOUND || isUpToDate) {

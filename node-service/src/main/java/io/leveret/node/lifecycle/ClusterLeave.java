@@ -103,7 +103,7 @@ public final class ClusterLeave {
         LOG.info(
                 "all mirrored queues of {} are in sync on other nodes, so it" + " hands its leaders over and leaves",
                 self);
-        await(replicas.stop(MOVE_WITHIN.toNanos()));
+        await(replicas.stop(MOVE_WITHIN.toNanos(), () -> {}));
         while (!isLast() && store.cluster().node(self) != null) {
             if (areQueuesSafe()) {
                 proposeToLeave();

@@ -61,9 +61,9 @@ public final class ClusterRestartDetector {
         Map<NodeName, Long> exitedBoots = new HashMap<>();
         boolean isProved = true;
         for (ClusterNode node : image.nodes().values()) {
-            if (!node.isLive() || hasExited(node)) {
+            if (node.isLive() && hasExited(node)) {
                 exitedBoots.put(node.name(), node.boot());
-            } else {
+            } else if (node.isLive()) {
                 isProved = false;
                 transport.isRefusing(node.name()).thenAccept(isRefusing -> onProbed(node, isRefusing));
             }

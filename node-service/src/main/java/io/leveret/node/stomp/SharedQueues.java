@@ -38,7 +38,7 @@ final class SharedQueues {
         }
         String name = destination.key();
         QueueDeclaration before = declared.get(name);
-        if (before != null && context.vhost().findQueue(name, context.owner()) != null) {
+        if (before != null && context.vhost().isCurrent() && context.vhost().findQueue(name, context.owner()) != null) {
             then.run();
             return;
         }

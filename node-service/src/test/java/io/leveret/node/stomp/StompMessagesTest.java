@@ -6,11 +6,13 @@ import static org.awaitility.Awaitility.await;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.InMemoryDefinitions;
 import io.leveret.testing.StompClient;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,6 +72,25 @@ class StompMessagesTest extends StompFixture {
         awaitReady("q", 1);
         assertThat(broker().definitions.image().queue(QueueName.of("/", "q")).arguments())
                 .containsEntry("x-max-length", 5L);
+    }
+
+    @Test
+    void aStaleNodeDeclaresADeletedQueueAgainBeforeItsReceipt() throws Exception {
+        StompClient client = client();
+        client.call("SEND", "lost with its queue", Q);
+        InMemoryDefinitions definitions = broker().definitions;
+        CompletableFuture<Void> lease = new CompletableFuture<>();
+        definitions.setLease(lease);
+        definitions.setBehind(true);
+        definitions.agree(new DefinitionChange.DeleteQueue(QueueName.of("/", "q")));
+
+        client.send("SEND", "kept", Q, "receipt:r");
+        await().until(() -> lease.getNumberOfDependents() > 0);
+        definitions.upToDate();
+        lease.complete(null);
+
+        client.expect("RECEIPT");
+        assertThat(definitions.image().queue(QueueName.of("/", "q"))).isNotNull();
     }
 
     @Test

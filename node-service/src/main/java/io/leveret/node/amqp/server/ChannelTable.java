@@ -143,6 +143,11 @@ final class ChannelTable {
         channels.values().forEach(AmqpChannel::writable);
     }
 
+    boolean hasHeldPublishes() {
+        return channels.values().stream()
+                .anyMatch(channel -> channel.parts().publisher().isHolding());
+    }
+
     int size() {
         return channels.size();
     }

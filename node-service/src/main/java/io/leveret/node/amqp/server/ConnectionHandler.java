@@ -248,7 +248,10 @@ final class ConnectionHandler
     }
 
     private void sayGoodbye() {
-        if (state == ConnectionState.LEAVING) {
+        if (state == ConnectionState.LEAVING && channels().hasHeldPublishes()) {
+            // A client without confirms takes close-ok as a sign that its publishes were routed.
+            drop("was closed while its publishes waited for this node to reach a majority");
+        } else if (state == ConnectionState.LEAVING) {
             state = ConnectionState.LEFT;
             endChannels(); // the commands of some may have taken too long
             closeSoon();

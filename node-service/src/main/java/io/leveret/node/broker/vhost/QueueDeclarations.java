@@ -79,12 +79,24 @@ final class QueueDeclarations {
      * node. Another client may have declared it anew by then.
      */
     private CompletionStage<DeclaredQueue> declare(QueueDeclaration asked, String owner, int left) {
+        if (isStale()) {
+            return whenCurrent().thenCompose(current -> declare(asked, owner, left));
+        }
         QueueHandle before = services.queues().find(name(asked));
         return declareOnce(asked, owner).exceptionallyCompose(fault -> {
             return left > 1 && isNotFound(fault) && isGone(name(asked), before)
                     ? declare(asked, owner, left - 1)
                     : failed(DefinitionSubmitter.asRefusal(fault));
         });
+    }
+
+    /** A stale node could acknowledge a queue that another node has deleted. */
+    private boolean isStale() {
+        return services.definitions().currentImage() == null;
+    }
+
+    private CompletionStage<Void> whenCurrent() {
+        return DefinitionSubmitter.whenCurrent(services.definitions());
     }
 
     private boolean isGone(QueueName name, @Nullable QueueHandle before) {
@@ -94,6 +106,9 @@ final class QueueDeclarations {
 
     /** Compares a declaration with the queue that exists, and never creates one: then it fails with {@code ifNew}. */
     CompletionStage<DeclaredQueue> declareExisting(QueueDeclaration asked, String owner, RuntimeException ifNew) {
+        if (isStale()) {
+            return whenCurrent().thenCompose(current -> declareExisting(asked, owner, ifNew));
+        }
         QueueDefinition queue = definition(asked);
         QueueOwner holder = asked.isExclusive() ? owner(owner) : null;
         return known(queue.name()).thenCompose(image -> {
@@ -197,6 +212,9 @@ final class QueueDeclarations {
     }
 
     CompletionStage<DeclaredQueue> inspect(QueueName name, String owner) {
+        if (isStale()) {
+            return whenCurrent().thenCompose(current -> inspect(name, owner));
+        }
         return propagated(open(name, owner).thenCompose(QueueHandle::counts))
                 .thenApply(counts -> new DeclaredQueue(name, counts))
                 .exceptionallyCompose(fault -> failed(DefinitionSubmitter.asRefusal(fault)));

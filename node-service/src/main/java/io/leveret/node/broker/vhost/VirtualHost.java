@@ -128,6 +128,11 @@ public final class VirtualHost {
         return DefinitionSubmitter.withRefusal(services.definitions().upToDate());
     }
 
+    /** Whether this node's definitions include every change that any node has acknowledged. */
+    public boolean isCurrent() {
+        return services.definitions().currentImage() != null;
+    }
+
     /** Generates a unique name. For the prefix {@code amq.gen} it is {@code amq.gen-} and 22 characters. */
     public String generateName(String prefix) {
         byte[] bytes = new byte[NAME_BYTES];

@@ -31,6 +31,9 @@ interface LeaseContext {
     /** Whether all members grant leases. */
     boolean isLeaseEnabled();
 
+    /** Whether they did so before this process started. A broker that has not learned it since has paused by now. */
+    boolean wasLeaseEnabledAtStart();
+
     /** Whether this process has caught up with a majority. Until then it may lack entries that it applied before a restart. */
     boolean hasCaughtUp();
 

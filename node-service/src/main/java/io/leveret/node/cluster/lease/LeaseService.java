@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the lease protocol on this node's metadata store and links. Thread-safe. */
 public final class LeaseService implements MetadataPropagation {
+    private static final Duration BARRIER_MARGIN = Duration.ofSeconds(10);
+
     private final RatisMetadataStore store;
     private final Liveness liveness;
     private final TransientExchangeRestorer restorer;
@@ -36,6 +38,7 @@ public final class LeaseService implements MetadataPropagation {
     private final PeerRequests barrierRequests;
     private final RoutingLease lease;
     private final MetadataBarrier barrier;
+    private volatile boolean wasEnabledAtStart;
 
     /**
      * The components that the service is built on.
@@ -55,8 +58,9 @@ public final class LeaseService implements MetadataPropagation {
      * Registers with the transport, which must not have started.
      *
      * @param maxWait how long a publish waits for the lease
+     * @param tickTime how long a silent node stays recorded as live, which a barrier must outlast for a node without leases
      */
-    public LeaseService(Dependencies dependencies, Duration maxWait) {
+    public LeaseService(Dependencies dependencies, Duration maxWait, Duration tickTime) {
         store = dependencies.store();
         liveness = dependencies.liveness();
         restorer = dependencies.restorer();
@@ -65,7 +69,12 @@ public final class LeaseService implements MetadataPropagation {
         LeaseContext context = new StoreContext();
         LeaseGrantor grantor = new LeaseGrantor(context, dependencies.clock());
         lease = new RoutingLease(context, executor, dependencies.clock(), maxWait.toNanos());
-        barrier = new MetadataBarrier(context, grantor, executor, dependencies.clock());
+        barrier = new MetadataBarrier(
+                context,
+                grantor,
+                executor,
+                dependencies.clock(),
+                tickTime.plus(BARRIER_MARGIN).toNanos());
         // A backlog of client traffic must not make the lease expire.
         leaseRequests = PeerRequests.register(
                 dependencies.transport(),
@@ -82,12 +91,17 @@ public final class LeaseService implements MetadataPropagation {
 
     /** Begins to renew the lease. The store must have caught up with a majority. */
     public void start() {
+        wasEnabledAtStart = isEnabled();
         lease.start();
     }
 
-    /** Stops routing permanently, and tells the other nodes. Never fails. */
-    public CompletionStage<?> release() {
-        return lease.release();
+    private boolean isEnabled() {
+        return new FeatureFlags(store.cluster()).isEnabled(Feature.ROUTING_LEASE);
+    }
+
+    /** Stops routing permanently, and tells the other nodes. */
+    public void release() {
+        lease.release();
     }
 
     @Override
@@ -146,7 +160,12 @@ public final class LeaseService implements MetadataPropagation {
 
         @Override
         public boolean isLeaseEnabled() {
-            return new FeatureFlags(store.cluster()).isEnabled(Feature.ROUTING_LEASE);
+            return isEnabled();
+        }
+
+        @Override
+        public boolean wasLeaseEnabledAtStart() {
+            return wasEnabledAtStart;
         }
 
         @Override

@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,13 +29,11 @@ import org.jspecify.annotations.Nullable;
  * <p>One round of requests at a time serves all callers that it covers. Thread-safe. Bound: one entry per caller.
  */
 final class MetadataBarrier {
-    /** Longer than the default tick time, which a node without leases needs to be recorded as down. */
-    static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
-
     private final LeaseContext context;
     private final LeaseGrantor grantor;
     private final SerialExecutor executor;
     private final NodeClock clock;
+    private final long timeoutNanos;
 
     /** The last definitions version that has passed the barrier. */
     private volatile @Nullable LogPoint propagated;
@@ -44,11 +41,13 @@ final class MetadataBarrier {
     private @Nullable Round running;
     private List<CompletableFuture<@Nullable Void>> queued = new ArrayList<>();
 
-    MetadataBarrier(LeaseContext context, LeaseGrantor grantor, SerialExecutor executor, NodeClock clock) {
+    MetadataBarrier(
+            LeaseContext context, LeaseGrantor grantor, SerialExecutor executor, NodeClock clock, long timeoutNanos) {
         this.context = context;
         this.grantor = grantor;
         this.executor = executor;
         this.clock = clock;
+        this.timeoutNanos = timeoutNanos;
     }
 
     /** Fails with {@link DefinitionsUnavailableException} if a node may still route with older definitions after the timeout. */
@@ -74,7 +73,7 @@ final class MetadataBarrier {
     void announce(LogPoint entry) {
         context.brokers().forEach((node, state) -> {
             if (state == PeerState.LIVE) {
-                context.send(node, PeerServiceId.METADATA_APPLIED, entry.bytes(), TIMEOUT_NANOS);
+                context.send(node, PeerServiceId.METADATA_APPLIED, entry.bytes(), timeoutNanos);
             }
         });
     }
@@ -86,7 +85,7 @@ final class MetadataBarrier {
         Round round = new Round(context.definitionsVersion(), queued);
         running = round;
         queued = new ArrayList<>();
-        round.start(TIMEOUT_NANOS).thenAccept(isPassed -> {
+        round.start(timeoutNanos).thenAccept(isPassed -> {
             running = null;
             if (isPassed) {
                 propagated = round.version;
@@ -126,7 +125,7 @@ final class MetadataBarrier {
         @Override
         CompletionStage<PeerAnswer> send(NodeName node) {
             if (!node.equals(context.localNode())) {
-                return context.send(node, PeerServiceId.METADATA_APPLIED, version.bytes(), TIMEOUT_NANOS);
+                return context.send(node, PeerServiceId.METADATA_APPLIED, version.bytes(), timeoutNanos);
             }
             CompletableFuture<PeerAnswer> local = new CompletableFuture<>();
             grantor.onBarrierRequest(version.bytes())
@@ -169,7 +168,7 @@ final class MetadataBarrier {
                 return false;
             }
             long now = clock.nanoTime();
-            boolean usesLeases = false;
+            boolean usesLeases = context.wasLeaseEnabledAtStart();
             for (TimedAck each : quorum.values()) {
                 Long remaining = each.ack().remainingNanos().get(node);
                 usesLeases |= remaining != null;
@@ -177,7 +176,7 @@ final class MetadataBarrier {
                     return false;
                 }
             }
-            // A node that has never requested a lease may not know that it needs one.
+            // Right after an upgrade, a node that has never requested a lease may not know that it needs one.
             return usesLeases || state == PeerState.DOWN;
         }
 

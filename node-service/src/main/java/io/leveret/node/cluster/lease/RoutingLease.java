@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +36,6 @@ final class RoutingLease {
     private static final Logger LOG = LoggerFactory.getLogger(RoutingLease.class);
 
     private static final long RENEWAL_INTERVAL_NANOS = LEASE_NANOS / 4;
-    private static final long RELEASE_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final LeaseContext context;
     private final SerialExecutor executor;
@@ -85,27 +83,22 @@ final class RoutingLease {
         return waiter;
     }
 
-    /** Gives up the lease permanently, so that no barrier waits for its expiry after this node has stopped. Never fails. */
-    public CompletionStage<?> release() {
-        return CompletableFuture.supplyAsync(this::sendRelease, executor).thenCompose(responses -> responses);
+    /** Gives up the lease permanently, so that no barrier waits for its expiry after this node has stopped. */
+    public void release() {
+        executor.execute(() -> {
+            isReleased = true;
+            expiry = clock.nanoTime();
+            if (context.isLeaseEnabled()) {
+                isExempt = false;
+                context.voters().stream()
+                        .filter(voter -> !voter.equals(context.localNode()))
+                        .forEach(voter -> request(voter, LeaseGrantor.RELEASE));
+            }
+        });
     }
 
-    private CompletableFuture<?> sendRelease() {
-        isReleased = true;
-        expiry = clock.nanoTime();
-        if (!context.isLeaseEnabled()) {
-            return CompletableFuture.completedFuture(null);
-        }
-        isExempt = false;
-        return CompletableFuture.allOf(context.voters().stream()
-                .filter(voter -> !voter.equals(context.localNode()))
-                .map(voter -> request(voter, LeaseGrantor.RELEASE, RELEASE_TIMEOUT_NANOS)
-                        .toCompletableFuture())
-                .toArray(CompletableFuture[]::new));
-    }
-
-    private CompletionStage<PeerAnswer> request(NodeName voter, byte type, long timeoutNanos) {
-        return context.send(voter, PeerServiceId.ROUTING_LEASE, ByteBuffer.wrap(new byte[] {type}), timeoutNanos);
+    private CompletionStage<PeerAnswer> request(NodeName voter, byte type) {
+        return context.send(voter, PeerServiceId.ROUTING_LEASE, ByteBuffer.wrap(new byte[] {type}), LEASE_NANOS);
     }
 
     private void renew() {
@@ -197,7 +190,7 @@ final class RoutingLease {
 
         @Override
         CompletionStage<PeerAnswer> send(NodeName voter) {
-            return request(voter, LeaseGrantor.RENEW, LEASE_NANOS);
+            return request(voter, LeaseGrantor.RENEW);
         }
 
         @Override

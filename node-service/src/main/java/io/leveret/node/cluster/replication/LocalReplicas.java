@@ -288,9 +288,10 @@ public final class LocalReplicas {
      * which their origins keep, and move when all that they have accepted is committed.
      *
      * @param timeNanos after this time the node leaves although some queues have not moved
+     * @param beforeLeaving runs after the moves, while the other nodes still keep their links to this one
      * @return completes when the cluster knows that this node leaves, or the time is over
      */
-    public CompletionStage<Void> stop(long timeNanos) {
+    public CompletionStage<Void> stop(long timeNanos, Runnable beforeLeaving) {
         CompletableFuture<Void> left = new CompletableFuture<>();
         executor.execute(() -> {
             isStopping = true;
@@ -300,7 +301,7 @@ public final class LocalReplicas {
                     .map(each -> CompletableFuture.runAsync(each::moveAway, each.executor()))
                     .toArray(CompletableFuture[]::new);
             CompletableFuture.allOf(begun)
-                    .whenCompleteAsync((nothing, failure) -> awaitMoves(deadline, left), executor);
+                    .whenCompleteAsync((nothing, failure) -> awaitMoves(deadline, beforeLeaving, left), executor);
         });
         return left;
     }
@@ -326,14 +327,15 @@ public final class LocalReplicas {
         return context.deliveredAtStop;
     }
 
-    private void awaitMoves(long deadline, CompletableFuture<Void> left) {
+    private void awaitMoves(long deadline, Runnable beforeLeaving, CompletableFuture<Void> left) {
         boolean isMoving = replicas.all().stream().anyMatch(LocalReplica::isMovingAway);
         long remaining = deadline - context.clock.nanoTime();
         if (isMoving && remaining > 0) {
-            executor.schedule(() -> awaitMoves(deadline, left), MOVE_CHECK_NANOS);
+            executor.schedule(() -> awaitMoves(deadline, beforeLeaving, left), MOVE_CHECK_NANOS);
             return;
         }
         executor.schedule(() -> left.complete(null), Math.max(MOVE_CHECK_NANOS, remaining));
+        beforeLeaving.run();
         store.propose(new ClusterCommand.NodeLeaving(store.localNode(), store.boot()))
                 .whenComplete((outcome, failure) -> left.complete(null));
     }

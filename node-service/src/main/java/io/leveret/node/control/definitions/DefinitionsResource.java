@@ -4,6 +4,7 @@ import io.leveret.model.VhostName;
 import io.leveret.model.view.ImportProgress;
 import io.leveret.model.view.ImportReport;
 import io.leveret.node.control.http.Answer;
+import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlRefusal;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.Json;
@@ -97,6 +98,8 @@ public final class DefinitionsResource {
         if (!isDryRun) {
             planned.apply(request.author(), done -> progress.accept(done, planned.changes()))
                     .log("user '" + request.author() + "'");
+            // Objects that already existed were not submitted, and an earlier import of them may still be under way.
+            Await.result(resources.writable().store().whenPropagated());
         }
         return isReported ? Answer.of(planned.report()) : Answer.done();
     }

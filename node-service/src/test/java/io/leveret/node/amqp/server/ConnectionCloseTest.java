@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -90,6 +91,17 @@ class ConnectionCloseTest {
             assertThat(client.next()).isEqualTo("CloseOk[]");
             broker.definitions.setUnavailable(false);
             await().untilAsserted(() -> assertThat(broker.queue("mine")).isNull());
+        }
+    }
+
+    @Test
+    void aClientWhosePublishesAreStillHeldGetsNoCloseOk() throws IOException {
+        try (MemoryBroker broker = new MemoryBroker();
+                RawClient client = RawClient.withChannel(broker.port, "guest")) {
+            broker.definitions.setLease(new CompletableFuture<>());
+            Commands.send(client, 1, "publish \"\" q");
+            Commands.send(client, 0, CLOSE);
+            assertThat(client.next()).isEqualTo("end");
         }
     }
 

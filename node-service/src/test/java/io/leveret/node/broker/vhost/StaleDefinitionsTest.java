@@ -3,6 +3,7 @@ package io.leveret.node.broker.vhost;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.ExchangeName;
+import io.leveret.model.QueueName;
 import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
@@ -40,6 +41,23 @@ class StaleDefinitionsTest extends VhostFixture {
         assertThat(responses).allSatisfy(each -> assertThat(each).isNotDone());
         propagated.complete(null);
         assertThat(responses).allSatisfy(each -> assertThat(each).isCompleted());
+    }
+
+    @Test
+    void aStaleNodeDoesNotAcknowledgeAQueueThatAnotherHasDeleted() {
+        CompletableFuture<Void> lease = new CompletableFuture<>();
+        definitions.setLease(lease);
+        definitions.setBehind(true);
+        definitions.agree(new DefinitionChange.DeleteQueue(QueueName.of("/", "q")));
+
+        CompletionStage<?> declared = vhost.declareQueue(queue("q"), ME);
+        assertThat(declared).isNotDone();
+        assertThat(vhost.inspectQueue("q", ME)).isNotDone();
+        definitions.upToDate();
+        lease.complete(null);
+
+        assertThat(declared).isCompleted();
+        assertThat(definitions.image().queue(QueueName.of("/", "q"))).isNotNull();
     }
 
     @Test

@@ -48,7 +48,7 @@ class LeaseSimulationTest {
         cluster.heal();
         cluster.maxLatencyMillis = 2;
         cluster.nodes.stream().filter(node -> node.process == null).forEach(Node::start);
-        cluster.advance(MetadataBarrier.TIMEOUT_NANOS / MILLISECOND);
+        cluster.advance(SimulatedLeases.BARRIER_TIMEOUT_MILLIS);
         for (Node node : cluster.nodes) {
             assertThat(node.process.lease.isValid())
                     .as("lease of %s after the faults", node.name)

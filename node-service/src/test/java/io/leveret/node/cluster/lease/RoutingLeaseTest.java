@@ -114,10 +114,20 @@ class RoutingLeaseTest {
 
         c.start();
         cluster.advance(3_000);
-        cluster.millisUntil(c.process.lease.release());
+        c.process.lease.release();
+        cluster.advance(ROUND_TRIP_MILLIS);
         assertThat(c.process.lease.isValid()).isFalse();
         c.kill(PeerState.DOWN);
         assertThat(millisToDeclare(a)).isLessThan(ROUND_TRIP_MILLIS);
+    }
+
+    @Test
+    void afterACrashOfAllNodesTheAbsentOneNeedNotBeRecordedAsDown() {
+        a.start();
+        b.start();
+        cluster.advance(ROUND_TRIP_MILLIS);
+
+        assertThat(millisToDeclare(a)).isBetween(GRANT_MILLIS / 2, GRANT_MILLIS + ROUND_TRIP_MILLIS);
     }
 
     @Test

@@ -28,7 +28,8 @@ import java.util.concurrent.TimeUnit;
  */
 final class SimulatedLeases {
     static final long MILLISECOND = TimeUnit.MILLISECONDS.toNanos(1);
-    static final long MAX_WAIT_MILLIS = 30_000;
+    static final long BARRIER_TIMEOUT_MILLIS = 20_000;
+    private static final long MAX_WAIT_MILLIS = 30_000;
     private static final long REACH_TIMEOUT_MILLIS = 15_000;
 
     final List<Node> nodes = new ArrayList<>();
@@ -158,13 +159,14 @@ final class SimulatedLeases {
         private final MetadataBarrier barrier;
         private final long clockOrigin = random.nextLong();
         private final List<Reach> reaches = new ArrayList<>();
+        private final boolean wasLeaseEnabledAtStart = isLeaseEnabled;
         private boolean hasCaughtUp;
 
         Process(Node node) {
             this.node = node;
             grantor = new LeaseGrantor(this, this);
             lease = new RoutingLease(this, this, this, MAX_WAIT_MILLIS * MILLISECOND);
-            barrier = new MetadataBarrier(this, grantor, this, this);
+            barrier = new MetadataBarrier(this, grantor, this, this, BARRIER_TIMEOUT_MILLIS * MILLISECOND);
         }
 
         void followLog() {
@@ -212,6 +214,11 @@ final class SimulatedLeases {
         @Override
         public boolean isLeaseEnabled() {
             return isLeaseEnabled;
+        }
+
+        @Override
+        public boolean wasLeaseEnabledAtStart() {
+            return wasLeaseEnabledAtStart;
         }
 
         @Override

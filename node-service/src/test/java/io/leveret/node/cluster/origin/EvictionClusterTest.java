@@ -111,7 +111,7 @@ class EvictionClusterTest {
         if (end.equals("stopped")) {
             cluster.node("a")
                     .replicas
-                    .stop(Duration.ofSeconds(20).toNanos())
+                    .stop(Duration.ofSeconds(20).toNanos(), () -> {})
                     .toCompletableFuture()
                     .join();
         }

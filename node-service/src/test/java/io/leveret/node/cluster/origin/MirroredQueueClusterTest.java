@@ -305,7 +305,7 @@ class MirroredQueueClusterTest {
             cluster.declare("q", "a", "b");
             TestPublisher publisher = cluster.node("b").publisher("q", 0);
             publisher.publish(500, "m", true);
-            get(cluster.node("a").replicas.stop(TimeUnit.SECONDS.toNanos(20)));
+            get(cluster.node("a").replicas.stop(TimeUnit.SECONDS.toNanos(20), () -> {}));
             assertThat(cluster.leader("q")).isEqualTo("b");
             assertThat(cluster.metadata.image().isLive(cluster.node("a").name)).isFalse();
             publisher.publish(500, "m", true);
