@@ -137,6 +137,9 @@ final class QueueQuestions {
             } else if (leadership.isEnding() && question.isUse()) {
                 answer.completeExceptionally(new QueueUnavailableException(ENDING));
             } else {
+                if (question.isUse()) {
+                    leadership.onDeclared();
+                }
                 answer.complete(question.ask(leadership.queue()));
             }
         });

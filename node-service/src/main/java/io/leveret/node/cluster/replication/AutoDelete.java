@@ -39,6 +39,9 @@ final class AutoDelete {
     private boolean isAwaiting;
 
     private boolean isDeciding;
+    /** Whether the last consumer has left by itself, and only a silent node has postponed the deletion. */
+    private boolean isOverdue;
+
     /** Identifies the query whose result counts. */
     private long query;
 
@@ -92,6 +95,17 @@ final class AutoDelete {
         return isDeciding;
     }
 
+    /**
+     * A client has declared the queue. Had the deletion not been postponed, it would have created a new queue, which stays until
+     * it has had a consumer.
+     */
+    void onDeclared() {
+        if (isOverdue) {
+            cancel();
+            isAwaiting = false;
+        }
+    }
+
     /** Whether the queue has consumers, or waits for their return. */
     boolean isConsumed() {
         return isAwaiting || host.hasConsumers();
@@ -108,6 +122,7 @@ final class AutoDelete {
     void cancel() {
         query++;
         isDeciding = false;
+        isOverdue = false;
         if (timer != null) {
             timer.cancel();
             timer = null;
@@ -134,6 +149,7 @@ final class AutoDelete {
         if (host.hasConsumers()) {
             isAwaiting = false;
         } else if (idleNanos == UsageSource.CONSUMED || idleNanos == UsageSource.UNKNOWN) {
+            isOverdue |= !hasWaited && idleNanos == UsageSource.UNKNOWN;
             await(RETURN_NANOS);
         } else {
             isAwaiting = false;

@@ -422,6 +422,11 @@ public final class Leadership implements LeaderOutput, QueueEnd {
         isConsumerLost = false;
     }
 
+    /** A client has declared the queue. */
+    public void onDeclared() {
+        autoDelete.onDeclared();
+    }
+
     /** A consumer is about to leave because its node has no majority. Its client may return. */
     public void onConsumerInterrupted() {
         autoDelete.onConsumerLost();

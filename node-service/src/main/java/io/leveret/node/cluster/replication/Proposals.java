@@ -42,6 +42,7 @@ final class Proposals {
     private final Batch<ClusterCommand.Move.Step> moves;
     private final Batch<ClusterCommand.Rebuild.Step> rebuilds;
     private final Batch<ClusterCommand.Expire.Step> deletes;
+    private final Batch<ClusterCommand.Expire.Step> expiries;
 
     Proposals(MetadataStore store, SerialExecutor executor) {
         this.store = store;
@@ -82,6 +83,9 @@ final class Proposals {
                 ClusterCommand.Expire::new,
                 ClusterCommand.Expire.Step::incarnation,
                 (placement, step) -> placement.epoch() == step.epoch());
+        // Not repeated here: the queue may be used again meanwhile, and otherwise its leader proposes it again.
+        expiries = new Batch<>(
+                ClusterCommand.Expire::new, ClusterCommand.Expire.Step::incarnation, (placement, step) -> false);
     }
 
     private ClusterCommand shrinking(List<ClusterCommand.Shrink.Step> steps) {
@@ -122,11 +126,16 @@ final class Proposals {
     }
 
     /**
-     * A queue has expired, or has lost its last consumer. The step is void in a later epoch, because the consumers of a
+     * An auto-delete queue has lost its last consumer. The step is void in a later epoch, because the consumers of a
      * replaced leader leave it for the next one, perhaps before it knows that it was replaced.
      */
     void delete(long incarnation, long epoch) {
         deletes.add(new ClusterCommand.Expire.Step(incarnation, epoch));
+    }
+
+    /** A queue was unused for the time of its x-expires. */
+    void expire(long incarnation, long epoch) {
+        expiries.add(new ClusterCommand.Expire.Step(incarnation, epoch));
     }
 
     /** Steps of one kind. */

@@ -1,5 +1,8 @@
 package io.leveret.node.cluster.replication;
 
+import io.leveret.node.runtime.Cancellable;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import io.leveret.node.broker.queue.QueueLeader;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
@@ -12,12 +15,18 @@ import org.slf4j.LoggerFactory;
 final class QueueDeleter implements AutoDelete.Host {
     private static final Logger LOG = LoggerFactory.getLogger(QueueDeleter.class);
 
+    /** Longer than the store retries a proposal. */
+    private static final long PROPOSAL_NANOS = TimeUnit.SECONDS.toNanos(20);
+
     private final ReplicaParts replica;
     private final ReplicaContext context;
     private final QueueLeader queue;
     private final long epoch;
     private boolean isCheckingExpiry;
     private boolean isDeleting;
+    /** Set while a proposed expiry may still be applied. */
+    private @Nullable Cancellable expiry;
+
     private boolean isClosed;
 
     QueueDeleter(ReplicaParts replica, QueueLeader queue, long epoch) {
@@ -29,12 +38,12 @@ final class QueueDeleter implements AutoDelete.Host {
 
     /** Whether the deletion has been proposed. */
     boolean isDeleting() {
-        return isDeleting;
+        return isDeleting || expiry != null;
     }
 
     /** The leader has seen no use for the expiry time. */
     void onExpired() {
-        if (isCheckingExpiry || isDeleting) {
+        if (isCheckingExpiry || isDeleting()) {
             return;
         }
         isCheckingExpiry = true;
@@ -43,9 +52,15 @@ final class QueueDeleter implements AutoDelete.Host {
             if (idleNanos != UsageSource.UNKNOWN && queue.confirmExpiry(Math.max(0, idleNanos))) {
                 LOG.info("deleting queue {}: it was unused for longer than its expiry (x-expires)", replica.name());
                 context.deletions.expect(replica.incarnation(), DeletionLog.Cause.EXPIRED);
-                propose();
+                proposeExpiry();
             }
         });
+    }
+
+    /** If the proposal fails, the queue returns to service, and must expire again before it is deleted. */
+    private void proposeExpiry() {
+        context.proposals.expire(replica.incarnation(), epoch);
+        expiry = replica.executor().schedule(() -> expiry = null, PROPOSAL_NANOS);
     }
 
     @Override
@@ -69,16 +84,15 @@ final class QueueDeleter implements AutoDelete.Host {
         if (hasWaited) {
             context.deletions.expect(replica.incarnation(), DeletionLog.Cause.CONSUMERS_LOST);
         }
-        propose();
-    }
-
-    private void propose() {
         isDeleting = true;
         context.proposals.delete(replica.incarnation(), epoch);
     }
 
     void close() {
         isClosed = true;
+        if (expiry != null) {
+            expiry.cancel();
+        }
         context.deletions.cancel(replica.incarnation());
     }
 }

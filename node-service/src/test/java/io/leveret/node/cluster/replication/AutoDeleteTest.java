@@ -68,6 +68,17 @@ class AutoDeleteTest implements AutoDelete.Host {
     }
 
     @Test
+    void aDeclarationCancelsADeletionThatASilentNodeHasPostponed() {
+        AutoDelete queue = leader(false);
+        queue.lastConsumerLeft(false);
+        queries.remove().accept(UsageSource.UNKNOWN);
+        queue.onDeclared();
+        loop.advanceMillis(RETURN_MILLIS);
+        assertThat(queries).isEmpty();
+        assertThat(isDeleted).isFalse();
+    }
+
+    @Test
     void aSwitchoverVoidsTheQuery() {
         AutoDelete queue = leader(false);
         queue.lastConsumerLeft(false);
