@@ -1,5 +1,6 @@
 package io.leveret.node.control.ports;
 
+import io.leveret.node.control.http.ControlRequest;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.view.UnreachablePorts;
 import io.leveret.node.cluster.discovery.Greeting;
@@ -38,8 +39,20 @@ public final class PortCheck {
     }
 
     public void addTo(Routes routes) {
-        routes.addForOperator("GET", OWN, request -> Answer.of(ofThisNode(peers())))
+        routes.addForOperator("GET", OWN, request -> Answer.of(ofThisNode(peers(request))))
                 .addForOperator("GET", "node/process/unreachable-ports/all", request -> Answer.of(ofAllNodes()));
+    }
+
+    /** A caller that names the peers does not wait for the probe of a host that is known to be down. */
+    private List<PeerPorts> peers(ControlRequest request) {
+        String names = request.query().get("peers");
+        if (names == null) {
+            return peers();
+        }
+        List<String> wanted = List.of(names.split(",", -1));
+        return peers().stream()
+                .filter(each -> wanted.contains(each.peer().name().value()))
+                .toList();
     }
 
     /** The other members, or the nodes that a new one looks for. */

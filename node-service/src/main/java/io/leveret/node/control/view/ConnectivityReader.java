@@ -1,5 +1,6 @@
 package io.leveret.node.control.view;
 
+import io.leveret.model.PercentEncoding;
 import io.leveret.model.NodeName;
 import io.leveret.model.view.BrokenLink;
 import io.leveret.model.view.UnreachablePorts;
@@ -39,16 +40,12 @@ public record ConnectivityReader(ClusterView cluster, ClusterImage image) {
     }
 
     /**
-     * Either end of a link can report it. Releases before 1.2.0 report none, so two such nodes are asked to probe their ports.
+     * Either end of a link can report it. Releases before 1.2.0 report none.
      *
      * @param reports those of all nodes that have responded
      */
     public Connectivity from(List<NodeReport> reports) {
-        List<NodeName> older = reports.stream()
-                .filter(report -> report.links() == null)
-                .map(report -> new NodeName(report.node()))
-                .toList();
-        return combine(reports, probe(older.size() > 1 ? older : List.of()));
+        return combine(reports, new TreeMap<>());
     }
 
     /**
@@ -100,8 +97,10 @@ public record ConnectivityReader(ClusterView cluster, ClusterImage image) {
     /** Sorted by node, so that every node takes the cause of a link from the same probe. */
     private Map<String, CompletableFuture<@Nullable List<BrokenLink>>> probe(List<NodeName> nodes) {
         Map<String, CompletableFuture<@Nullable List<BrokenLink>>> probes = new TreeMap<>();
+        String path = PORTS + "?peers="
+ + PercentEncoding.encode(nodes.stream().map(NodeName::value).collect(Collectors.joining(",")));
         for (NodeName node : nodes) {
-            probes.put(node.value(), cluster.query(node, "GET", PORTS, new byte[0], ConnectivityReader::brokenLinks));
+            probes.put(node.value(), cluster.query(node, "GET", path, new byte[0], ConnectivityReader::brokenLinks));
         }
         return probes;
     }
