@@ -1,10 +1,10 @@
 package io.leveret.node.cluster.replication;
 
+import io.leveret.node.broker.queue.QueueLeader;
 import io.leveret.node.runtime.Cancellable;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
-import io.leveret.node.broker.queue.QueueLeader;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -64,7 +64,7 @@ public record Connectivity(List<BrokenLink> brokenLinks, List<NodeName> silent) 
                         silent.stream()
                                 .map(node -> node + " does not respond, so its state is unknown."
                                         + " Wait until it responds or is recorded as down."
- + " If it keeps running, check its control port and its clock."))
+                                        + " If it keeps running, check its control port and its clock."))
                 .toList();
     }
 

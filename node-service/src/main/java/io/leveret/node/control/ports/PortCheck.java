@@ -1,11 +1,11 @@
 package io.leveret.node.control.ports;
 
-import io.leveret.node.control.http.ControlRequest;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.view.UnreachablePorts;
 import io.leveret.node.cluster.discovery.Greeting;
 import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.Await;
+import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.ControlTls;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.http.PeerControl;

@@ -1,7 +1,7 @@
 package io.leveret.node.control.view;
 
-import io.leveret.model.PercentEncoding;
 import io.leveret.model.NodeName;
+import io.leveret.model.PercentEncoding;
 import io.leveret.model.view.BrokenLink;
 import io.leveret.model.view.UnreachablePorts;
 import io.leveret.node.cluster.metadata.ClusterImage;
@@ -98,7 +98,7 @@ public record ConnectivityReader(ClusterView cluster, ClusterImage image) {
     private Map<String, CompletableFuture<@Nullable List<BrokenLink>>> probe(List<NodeName> nodes) {
         Map<String, CompletableFuture<@Nullable List<BrokenLink>>> probes = new TreeMap<>();
         String path = PORTS + "?peers="
- + PercentEncoding.encode(nodes.stream().map(NodeName::value).collect(Collectors.joining(",")));
+                + PercentEncoding.encode(nodes.stream().map(NodeName::value).collect(Collectors.joining(",")));
         for (NodeName node : nodes) {
             probes.put(node.value(), cluster.query(node, "GET", path, new byte[0], ConnectivityReader::brokenLinks));
         }
