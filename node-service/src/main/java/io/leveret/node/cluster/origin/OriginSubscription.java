@@ -74,7 +74,10 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     private int limit;
     private boolean isPaused;
     private boolean isCancelled;
-    private boolean isConsumer;
+    private volatile boolean isConsumer;
+    /** The epoch of the last session that was opened; 0 before the first. */
+    private volatile long openedEpoch;
+
     private boolean isHeldBack;
     /**
      * The message ids of unsettled deliveries, by the numbers that the subscriber sees. Those of earlier sessions are
@@ -227,6 +230,17 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         }
     }
 
+    /** Whether this is a consumer that has not been cancelled. Thread-safe. */
+    boolean isConsumer() {
+        return isConsumer;
+    }
+
+    /** Whether this had a session with an earlier leader, and has none with the leader of this epoch yet. Thread-safe. */
+    boolean isResubscribing(long epoch) {
+        long last = openedEpoch;
+        return last != 0 && last != epoch;
+    }
+
     private void stopConsuming() {
         if (isConsumer) {
             isConsumer = false;
@@ -240,6 +254,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
             return;
         }
         state = State.OPEN;
+        openedEpoch = sessionEpoch;
         if (limit > 0) {
             from.limit(limit);
         }

@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.origin;
 
+import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.broker.queue.SubscriptionOptions;
@@ -102,6 +103,9 @@ final class OriginSubscriptions implements OriginSubscription.Owner {
             if (lead.isLost()) {
                 subscription.unavailable(queue.unavailable());
             }
+        } else if (subscription.wants(lead.epoch()) && mustYield(subscription, lead.epoch())) {
+            subscription.disconnect();
+            retry(subscription);
         } else if (lead.node().equals(context.self())) {
             connectHere(subscription, lead.epoch());
         } else {
@@ -110,6 +114,21 @@ final class OriginSubscriptions implements OriginSubscription.Owner {
                 connectThere(subscription, link, lead.epoch());
             }
         }
+    }
+
+    /**
+     * A new leader may refuse one subscription and accept the next a moment later. So with a single active consumer, the others
+     * wait until this node's first consumer is back.
+     */
+    private boolean mustYield(OriginSubscription subscription, long epoch) {
+        QueueDefinition definition = context.store.image().queue(queue.name());
+        return definition != null
+                && Boolean.TRUE.equals(definition.arguments().get("x-single-active-consumer"))
+                && subscriptions.stream()
+                        .filter(OriginSubscription::isConsumer)
+                        .findFirst()
+                        .filter(first -> first != subscription && first.isResubscribing(epoch))
+                        .isPresent();
     }
 
     private void connectHere(OriginSubscription subscription, long epoch) {
