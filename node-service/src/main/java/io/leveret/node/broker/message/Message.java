@@ -7,11 +7,18 @@ import org.jspecify.annotations.Nullable;
  * owned by the message and never written. The same object is journalled, replicated and delivered.
  */
 public final class Message {
+    /** A smaller body is cheaper to copy than to share. */
+    public static final int SHARED_BYTES_MIN = 1 << 10;
+
+    /** Shared bodies are not batched on a link, so sharing must save at least this much. */
+    private static final long SAVED_BYTES_MIN = 16 << 10;
+
     private final String exchange;
     private final String routingKey;
     private final byte[] header;
     private final byte[] body;
     private final boolean isPersistent;
+    private final boolean isShared;
     private final @Nullable Origin origin;
 
     /**
@@ -20,7 +27,7 @@ public final class Message {
      * @param isPersistent whether a durable queue stores it: delivery-mode is 2, or see {@link #persistent}
      */
     public Message(String exchange, String routingKey, byte[] header, byte[] body, boolean isPersistent) {
-        this(exchange, routingKey, header, body, isPersistent, null);
+        this(exchange, routingKey, header, body, isPersistent, false, null);
     }
 
     private Message(
@@ -29,12 +36,14 @@ public final class Message {
             byte[] header,
             byte[] body,
             boolean isPersistent,
+            boolean isShared,
             @Nullable Origin origin) {
         this.exchange = exchange;
         this.routingKey = routingKey;
         this.header = header;
         this.body = body;
         this.isPersistent = isPersistent;
+        this.isShared = isShared;
         this.origin = origin;
     }
 
@@ -43,12 +52,26 @@ public final class Message {
      * on disk.
      */
     public Message withOrigin(@Nullable Origin named) {
-        return new Message(exchange, routingKey, header, body, isPersistent, named);
+        return new Message(exchange, routingKey, header, body, isPersistent, isShared, named);
     }
 
     /** The same message, to be stored whatever its delivery-mode. Its properties stay as they were published. */
     public Message persistent() {
-        return new Message(exchange, routingKey, header, body, true, origin);
+        return new Message(exchange, routingKey, header, body, true, isShared, origin);
+    }
+
+    /** Whether the body should be {@link #shared} if the message is routed to this many queues. */
+    public boolean isWorthSharing(int queues) {
+        return body.length >= SHARED_BYTES_MIN && (queues - 1L) * body.length >= SAVED_BYTES_MIN;
+    }
+
+    /** The same message, marked so that its body crosses each link once for all queues. The mark is not stored. */
+    public Message shared() {
+        return new Message(exchange, routingKey, header, body, isPersistent, true, origin);
+    }
+
+    public boolean isShared() {
+        return isShared;
     }
 
     public String exchange() {

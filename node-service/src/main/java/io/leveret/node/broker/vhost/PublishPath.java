@@ -180,8 +180,9 @@ public final class PublishPath {
      * @param isRepeated see {@link QueueHandle#publishAgain}
      */
     public void send(Publisher publisher, Numbering numbers, Routed routed, boolean isRepeated) {
-        Message message = routed.message();
         List<QueueHandle> queues = routed.queues();
+        Message message =
+                routed.message().isWorthSharing(queues.size()) ? routed.message().shared() : routed.message();
         if (way.has(Rule.STATISTICS)) {
             requireNonNull(author).counts.published(vhost, message.exchange(), queues.size());
         }
