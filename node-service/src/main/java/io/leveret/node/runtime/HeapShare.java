@@ -29,9 +29,12 @@ public enum HeapShare {
     LARGEST_BODY(1, 16),
     /** Records that wait to be written to the journal. */
     JOURNAL(1, 32, 32),
+    /** What the leaders of a node may have accepted, and one replica node has not stored yet. */
+    REPLICATION_WINDOW(1, 32, 16),
+
     /** The largest body of a restore. The journal and the links to mirrors need room for it, too. */
     RESTORED_BODY(1, 4, 128),
-    /** What waits in direct memory for a peer that does not read. Beyond this its link is closed. */
+    /** What waits in direct memory for a peer that does not read. Beyond this, a link without progress is closed. */
     STALLED_LINK(1, 4, 128);
 
     private final int parts;

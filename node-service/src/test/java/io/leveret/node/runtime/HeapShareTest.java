@@ -23,6 +23,7 @@ class HeapShareTest {
             HeapShare.MESSAGES,
             HeapShare.SETTINGS,
             HeapShare.LARGEST_BODY,
+            HeapShare.REPLICATION_WINDOW,
             HeapShare.RESTORED_BODY,
             HeapShare.STALLED_LINK);
 

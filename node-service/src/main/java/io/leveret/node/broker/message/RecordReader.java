@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
@@ -26,6 +27,9 @@ public final class RecordReader {
     private byte[] bytes;
     private int end;
     private int position;
+
+    /** The last bytes of the record, if they are in an array of their own. They count as {@link #ahead}. */
+    private byte @Nullable [] trailer;
 
     public RecordReader(byte[] bytes, int offset, int length) {
         this.pieces = NO_PIECES;
@@ -68,8 +72,32 @@ public final class RecordReader {
         return new RecordReader(sealed, 0, length);
     }
 
+    /**
+     * Appends an array to the record. It must be read by one call of {@link #getRaw}, which returns it without a copy.
+     *
+     * @param last null appends nothing
+     * @return this reader
+     */
+    public RecordReader withTrailer(byte @Nullable [] last) {
+        if (last != null) {
+            trailer = last;
+            ahead = last.length;
+        }
+        return this;
+    }
+
+    private byte @Nullable [] takeTrailer() {
+        byte[] taken = trailer;
+        trailer = null;
+        ahead = 0;
+        return taken;
+    }
+
     /** A reader for the next bytes. This reader continues after them. */
     public RecordReader part(int length) {
+        if (trailer != null && length == remaining()) {
+            return part(end - position).withTrailer(takeTrailer());
+        }
         int start = skip(length);
         return new RecordReader(bytes, start, length);
     }
@@ -224,6 +252,9 @@ public final class RecordReader {
     public byte[] getRaw(int count) {
         if (count < 0) {
             throw new CodecException("invalid length " + count);
+        }
+        if (trailer != null && position == end && count == trailer.length) {
+            return Objects.requireNonNull(takeTrailer());
         }
         int start = skip(count);
         return Arrays.copyOfRange(bytes, start, start + count);

@@ -181,8 +181,9 @@ public final class PublishPath {
      */
     public void send(Publisher publisher, Numbering numbers, Routed routed, boolean isRepeated) {
         List<QueueHandle> queues = routed.queues();
-        Message message =
-                routed.message().isWorthSharing(queues.size()) ? routed.message().shared() : routed.message();
+        Message message = routed.message().isWorthSharing(queues.size())
+                ? routed.message().shared()
+                : routed.message();
         if (way.has(Rule.STATISTICS)) {
             requireNonNull(author).counts.published(vhost, message.exchange(), queues.size());
         }

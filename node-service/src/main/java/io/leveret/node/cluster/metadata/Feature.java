@@ -49,7 +49,10 @@ public enum Feature {
     TRANSIENT_EXCHANGES("Keep non-durable exchanges until the whole cluster has been down"),
 
     /** An older node cannot report whether its clients use a queue. */
-    QUEUE_USAGE("Ask all nodes before an expired or auto-delete queue is deleted");
+    QUEUE_USAGE("Ask all nodes before an expired or auto-delete queue is deleted"),
+
+    /** An older node closes the link at a frame with a shared body. */
+    SHARED_BODIES("Send a body that is routed to many queues once on each link");
 
     private final String description;
 

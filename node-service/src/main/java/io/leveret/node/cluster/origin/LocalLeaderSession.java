@@ -120,13 +120,13 @@ final class LocalLeaderSession implements LeaderSession, Subscriber {
      */
     @Override
     public void get(long request) {
-        toLeader(() -> there.execute(() -> {
+        toLeader(() -> there.execute(() -> replica.afterPublishes(() -> {
             LeaderSubscription open = subscription;
             Leadership leadership = replica.leading(epoch);
             if (open != null && leadership != null) {
                 leadership.queue().get(open).thenAccept(remaining -> listener.got(this, request, remaining));
             }
-        }));
+        })));
     }
 
     @Override

@@ -206,13 +206,13 @@ final class PublisherOrigin implements OriginOutput {
             ByteBuffer frame = RemoteFrame.plain(RemoteFrame.TO_LEADER, incarnation);
             ByteBuffer head = OriginMessageCodec.encodeHead(message);
             if (message instanceof OriginMessage.Publish publish) {
-                way.send(
-                        PeerClass.CLIENT,
-                        PeerServiceId.QUEUE_CLIENTS,
-                        frame,
-                        head,
-                        ByteBuffer.wrap(publish.message().header()),
-                        ByteBuffer.wrap(publish.message().body()));
+                ByteBuffer header = ByteBuffer.wrap(publish.message().header());
+                byte[] body = publish.message().body();
+                if (context.replicas.mayShareBody(publish.message())) {
+                    way.sendShared(PeerClass.CLIENT, PeerServiceId.QUEUE_CLIENTS, body, frame, head, header);
+                } else {
+                    way.send(PeerClass.CLIENT, PeerServiceId.QUEUE_CLIENTS, frame, head, header, ByteBuffer.wrap(body));
+                }
             } else {
                 way.send(PeerClass.CLIENT, PeerServiceId.QUEUE_CLIENTS, frame, head);
             }

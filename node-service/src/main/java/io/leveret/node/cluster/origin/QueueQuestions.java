@@ -126,8 +126,7 @@ final class QueueQuestions {
             answer.completeExceptionally(new QueueUnavailableException(NOT_LEADER));
             return answer;
         }
-        // Not at once, even on the same loop: what others have told the leader before comes first.
-        replica.executor().execute(() -> {
+        Runnable respond = () -> {
             @Nullable Leadership leadership = replica.leading(epoch);
             @Nullable String outOfService = replica.outOfService();
             if (outOfService != null) {
@@ -142,7 +141,9 @@ final class QueueQuestions {
                 }
                 answer.complete(question.ask(leadership.queue()));
             }
-        });
+        };
+        // Not at once, even on the same loop: what others have told the leader before comes first.
+        replica.executor().execute(question.isUse() ? () -> replica.afterPublishes(respond) : respond);
         return answer;
     }
 

@@ -93,6 +93,18 @@ final class RemoteQueueService implements PeerService, PeerListener {
         }
     }
 
+    @Override
+    public void receivedShared(PeerLink link, PeerClass trafficClass, ByteBuffer in, byte[] body) {
+        int bytes = in.remaining();
+        byte type = in.get();
+        long incarnation = in.getLong();
+        if (type != RemoteFrame.TO_LEADER
+                || !(OriginMessageCodec.decode(in, body) instanceof OriginMessage.Publish publish)) {
+            throw new IllegalArgumentException("unexpected shared body in frame " + type);
+        }
+        fromOrigin(link, bytes, incarnation, publish);
+    }
+
     private void toConsumer(PeerLink link, int bytes, byte type, long session, ByteBuffer in) {
         ConsumerKey key = new ConsumerKey(link.number(), session);
         PeerConsumer consumer = type == RemoteFrame.CLOSE ? consumers.remove(key) : consumers.get(key);

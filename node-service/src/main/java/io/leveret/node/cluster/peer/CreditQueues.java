@@ -1,16 +1,17 @@
 package io.leveret.node.cluster.peer;
 
-import io.leveret.node.cluster.peer.NettyPeerOutbox.Segment;
 import java.util.ArrayDeque;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The frames of a link that wait for the peer's credit: one queue for each class of traffic, served in the order of
- * {@link PeerClass}. Owned by the link's executor. Bound: {@link #isOver}.
+ * {@link PeerClass}. Owned by the link's executor, except {@link #charge} and {@link #isFull}. Bound: {@link #isOver}.
  */
 final class CreditQueues {
     private static final PeerClass[] CLASSES = PeerClass.values();
-    /** The set of all classes, as {@link #send} returns it. */
+    /** The set of all classes, as {@link #full} returns it. */
     static final int ALL = (1 << PeerClass.COUNT) - 1;
 
     /** A leader may get a message of the maximum size from each of three nodes, and smaller ones beside them. */
@@ -20,6 +21,10 @@ final class CreditQueues {
     private final ArrayDeque<Segment>[] waiting = new ArrayDeque[PeerClass.COUNT];
 
     private final long[] underWay = new long[PeerClass.COUNT];
+
+    /** Payload bytes from the moment they enter an outbox until their credit returns. */
+    private final AtomicLongArray charged = new AtomicLongArray(PeerClass.COUNT);
+
     private long waitingBytes;
 
     CreditQueues() {
@@ -28,29 +33,56 @@ final class CreditQueues {
         }
     }
 
-    void add(Segment segment) {
-        waiting[segment.trafficClass().ordinal()].add(segment);
-        waitingBytes += segment.payloadBytes();
+    void charge(PeerClass trafficClass, int bytes) {
+        charged.addAndGet(trafficClass.ordinal(), bytes);
     }
 
-    /** Passes on what credit allows. @return the classes that must wait, a bit for each */
-    int send(Consumer<Segment> writer) {
-        int blocked = 0;
+    /** Whether senders that can wait must wait. Backfill also waits for live traffic. */
+    boolean isFull(PeerClass trafficClass) {
+        return charged.get(trafficClass.ordinal()) >= trafficClass.windowBytes
+                || (trafficClass == PeerClass.BACKFILL && isFull(PeerClass.LIVE));
+    }
+
+    /** The classes that are full, a bit for each. */
+    int full() {
+        int full = 0;
+        for (PeerClass each : CLASSES) {
+            full |= isFull(each) ? 1 << each.ordinal() : 0;
+        }
+        return full;
+    }
+
+    void add(Segment segment) {
+        ArrayDeque<Segment> queue = waiting[segment.trafficClass().ordinal()];
+        waitingBytes += retainedBytes(segment, queue.peekLast());
+        queue.add(segment);
+    }
+
+    /** A body counts once for adjacent segments. */
+    private static long retainedBytes(Segment segment, @Nullable Segment neighbour) {
+        byte[] body = segment.body();
+        boolean isCounted = neighbour != null && neighbour.body() == body;
+        return segment.payloadBytes() + (body == null || isCounted ? 0L : body.length);
+    }
+
+    /**
+     * Passes on what credit allows.
+     *
+     * @param writer returns the size of the shared body if it had to send that too, else 0
+     */
+    void send(ToIntFunction<Segment> writer) {
         for (PeerClass each : CLASSES) {
             int index = each.ordinal();
             ArrayDeque<Segment> queue = waiting[index];
             boolean mayPass = each != PeerClass.BACKFILL || waiting[PeerClass.LIVE.ordinal()].isEmpty();
             while (mayPass && !queue.isEmpty() && underWay[index] < each.windowBytes) {
                 Segment segment = queue.remove();
-                waitingBytes -= segment.payloadBytes();
-                underWay[index] += segment.payloadBytes();
-                writer.accept(segment);
-            }
-            if (!mayPass || !queue.isEmpty() || underWay[index] >= each.windowBytes) {
-                blocked |= 1 << index;
+                waitingBytes -= retainedBytes(segment, queue.peek());
+                int bodyBytes = writer.applyAsInt(segment);
+                charge(each, bodyBytes);
+                underWay[index] += segment.payloadBytes() + bodyBytes;
             }
         }
-        return blocked;
     }
 
     /** The peer gives credit back. @return false for more than is in use */
@@ -59,6 +91,7 @@ final class CreditQueues {
             return false;
         }
         underWay[index] -= bytes;
+        charged.addAndGet(index, -bytes);
         return true;
     }
 
@@ -79,7 +112,7 @@ final class CreditQueues {
         int largest = 0;
         for (ArrayDeque<Segment> queue : waiting) {
             for (Segment each : queue) {
-                largest = Math.max(largest, each.payloadBytes());
+                largest = Math.max(largest, (int) retainedBytes(each, null));
             }
         }
         return largest;

@@ -1,8 +1,8 @@
 package io.leveret.node.cluster.peer;
 
 import io.leveret.model.NodeName;
-import io.leveret.node.cluster.peer.NettyPeerOutbox.Segment;
 import io.leveret.node.runtime.Cancellable;
+import io.leveret.node.runtime.DirectMemory;
 import io.leveret.node.runtime.HeapShare;
 import io.leveret.node.runtime.SerialExecutor;
 import io.leveret.node.runtime.SystemClock;
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  *
  * Frames wait for the peer's credit in one queue for each class of traffic, and the classes are served in the order of
  * {@link PeerClass}. Owned by the executor of its sockets. Bounds: each class has its window and one segment sent and
- * not processed; when {@link #WAITING_BYTES_MAX} wait for credit, the link ends.
+ * not processed; for what waits for credit, see {@link #WAITING_BYTES_MAX}.
  */
 final class NettyPeerLink implements PeerLink {
     private static final Logger LOG = LoggerFactory.getLogger(NettyPeerLink.class);
@@ -51,10 +51,14 @@ final class NettyPeerLink implements PeerLink {
 
     private static final int UNREPORTED_FRAMES_MAX = 512;
 
+    /** While a large frame arrives, the peer gets a ping after this many reads. Its probes wait behind that frame. */
+    private static final int READS_PER_PING = 16;
+
+    private static final long BODY_EXPIRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     /**
-     * How much may wait for credit, in bytes. Senders that can wait look at {@link #isWritable}. Others cannot, such as
-     * a leader with events for a mirror that is out of the in-sync set. The link is closed before they fill the memory,
-     * and the peer begins again on the next link.
+     * A last resort, since every large sender has a window: with more bytes waiting for credit, the link is closed if
+     * the peer returns none for a tick, or if direct memory runs short.
      */
     static final long WAITING_BYTES_MAX = HeapShare.STALLED_LINK.bytes();
 
@@ -86,6 +90,10 @@ final class NettyPeerLink implements PeerLink {
     private final CRC32C crc = new CRC32C();
 
     private final CreditQueues waiting = new CreditQueues();
+    private final SharedBodies bodies;
+    private boolean isBodyExpiryDue;
+    private boolean hasProgressSinceTick = true;
+    private int readsInFrame;
     private final AtomicLongArray released = new AtomicLongArray(PeerClass.COUNT);
     private final AtomicBoolean isCreditDue = new AtomicBoolean();
     /** A bit for each class that is not writable. The owner writes it, any thread reads it. */
@@ -121,6 +129,7 @@ final class NettyPeerLink implements PeerLink {
             Identity identity,
             PeerServices services,
             Limits limits,
+            BodyInterner interner,
             Consumer<NettyPeerLink> ended) {
         this.executor = executor;
         this.peer = first.peer();
@@ -129,6 +138,7 @@ final class NettyPeerLink implements PeerLink {
         this.allocator = first.channel().alloc();
         this.services = services;
         this.limits = limits;
+        this.bodies = new SharedBodies(HeapShare.REPLICATION_WINDOW.bytes(), interner);
         this.ended = ended;
         carry(first);
     }
@@ -148,6 +158,9 @@ final class NettyPeerLink implements PeerLink {
         @Override
         public void heard() {
             heardReads.incrementAndGet();
+            if (++readsInFrame % READS_PER_PING == 0) {
+                ping();
+            }
         }
 
         @Override
@@ -319,12 +332,21 @@ final class NettyPeerLink implements PeerLink {
 
     @Override
     public PeerOutbox outbox(SerialExecutor caller) {
-        return outboxes.computeIfAbsent(caller.loop(), key -> new NettyPeerOutbox(this, key, allocator, this::enqueue));
+        return outboxes.computeIfAbsent(
+                caller.loop(), key -> new NettyPeerOutbox(this, key, allocator, waiting, this::enqueue));
     }
 
     @Override
     public boolean isWritable(PeerClass trafficClass) {
-        return isOpen && (blocked & 1 << trafficClass.ordinal()) == 0;
+        return isOpen && (blocked & 1 << trafficClass.ordinal()) == 0 && !waiting.isFull(trafficClass);
+    }
+
+    long receivedBytes() {
+        return received;
+    }
+
+    long waitingBytes() {
+        return waiting.waitingBytes();
     }
 
     /** Takes segments from an outbox and writes what credit allows; on the owner. */
@@ -344,17 +366,48 @@ final class NettyPeerLink implements PeerLink {
         if (!isOpen) {
             return;
         }
-        int stillBlocked = connection == null ? CreditQueues.ALL : waiting.send(each -> write(sent.keep(each.bytes())));
-        if (waiting.isOver(limits.waitingBytesMax())) {
-            close("the peer is too slow: " + waiting.waitingBytes() + " bytes are waiting to be sent");
+        if (connection != null) {
+            waiting.send(this::writeSegment);
+        }
+        if (waiting.waitingBytes() > limits.waitingBytesMax() && DirectMemory.isScarce() && closeIfBacklogged()) {
             return;
         }
+        int stillBlocked = connection == null ? CreditQueues.ALL : waiting.full();
         int freed = blocked & ~stillBlocked;
         blocked = stillBlocked;
         for (PeerClass each : CLASSES) {
             if ((freed & 1 << each.ordinal()) != 0) {
                 services.listeners().forEach(listener -> listener.writable(this, each));
             }
+        }
+    }
+
+    private boolean closeIfBacklogged() {
+        if (waiting.isOver(limits.waitingBytesMax())) {
+            close("the peer is too slow: " + waiting.waitingBytes() + " bytes are waiting to be sent");
+        }
+        return !isOpen;
+    }
+
+    private int writeSegment(Segment segment) {
+        byte[] body = segment.body();
+        int bodyBytes = body == null ? 0 : bodies.select(segment.trafficClass(), body, this::writeBody);
+        write(sent.keep(segment.bytes()));
+        if (body != null && !isBodyExpiryDue) {
+            isBodyExpiryDue = true;
+            expireBodies();
+        }
+        return bodyBytes;
+    }
+
+    private void writeBody(ByteBuffer... payload) {
+        write(sent.keep(control(PeerFrame.BODY, payload)));
+    }
+
+    private void expireBodies() {
+        isBodyExpiryDue = isOpen && bodies.expire(this::writeBody);
+        if (isBodyExpiryDue) {
+            executor.schedule(this::expireBodies, BODY_EXPIRY_NANOS);
         }
     }
 
@@ -382,7 +435,8 @@ final class NettyPeerLink implements PeerLink {
     }
 
     private void frame(int classByte, int service, ByteBuffer payload) {
-        if (classByte != PeerFrame.CONTROL || service == PeerFrame.CREDIT) {
+        readsInFrame = 0;
+        if (classByte != PeerFrame.CONTROL || service == PeerFrame.CREDIT || service == PeerFrame.BODY) {
             count(PeerFrame.sizeOf(payload));
         }
         if (classByte == PeerFrame.CONTROL) {
@@ -390,14 +444,19 @@ final class NettyPeerLink implements PeerLink {
             return;
         }
         PeerService handler = services.find(service);
-        if (classByte >= PeerClass.COUNT || handler == null) {
+        int index = classByte & ~PeerFrame.HAS_BODY;
+        if (index >= PeerClass.COUNT || handler == null) {
             close("protocol error: unknown frame class " + classByte + " or service " + service);
             return;
         }
-        PeerClass trafficClass = CLASSES[classByte];
+        PeerClass trafficClass = CLASSES[index];
         int bytes = payload.remaining();
         try {
-            handler.received(this, trafficClass, payload);
+            if (index == classByte) {
+                handler.received(this, trafficClass, payload);
+            } else {
+                handler.receivedShared(this, trafficClass, payload, bodies.selected());
+            }
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             LOG.warn("link service {} cannot decode a frame from {}", service, peer, e);
             close("protocol error: malformed frame for service " + service);
@@ -427,6 +486,9 @@ final class NettyPeerLink implements PeerLink {
 
     private void onControl(int type, ByteBuffer payload) {
         if (type == PeerFrame.CREDIT && payload.remaining() == 9) {
+            // Senders may have seen a full window since the last pump.
+            blocked |= waiting.full();
+            hasProgressSinceTick = true;
             if (waiting.release(payload.get(), payload.getLong())) {
                 pump();
             } else {
@@ -435,6 +497,10 @@ final class NettyPeerLink implements PeerLink {
         } else if (type == PeerFrame.RECEIVED && payload.remaining() == 8) {
             if (!sent.received(payload.getLong())) {
                 close("protocol error: the peer acknowledged data that was not sent");
+            }
+        } else if (type == PeerFrame.BODY) {
+            if (!bodies.onBody(payload, this)) {
+                close("protocol error: malformed shared body");
             }
         } else if (type == PeerFrame.END) {
             end("closed by the peer");
@@ -466,7 +532,7 @@ final class NettyPeerLink implements PeerLink {
         }
     }
 
-    private ByteBuf control(int type, ByteBuffer payload) {
+    private ByteBuf control(int type, ByteBuffer... payload) {
         ByteBuf out = allocator.buffer(PeerFrame.sizeOf(payload));
         PeerFrame.append(out, crc, PeerFrame.CONTROL, type, payload);
         return out;
@@ -481,9 +547,11 @@ final class NettyPeerLink implements PeerLink {
      * Counts silent ticks instead of reading a clock, because after a pause of this process only one tick has passed.
      */
     private void onTick() {
-        if (!isOpen) {
+        if (!isOpen || (!hasProgressSinceTick && closeIfBacklogged())) {
             return;
         }
+        // A backlog that began during this tick gets a whole one.
+        hasProgressSinceTick = waiting.waitingBytes() == 0;
         silentTicks = reads() == heardAtTick ? silentTicks + 1 : 0;
         heardAtTick = reads();
         probe();
@@ -525,6 +593,7 @@ final class NettyPeerLink implements PeerLink {
         }
         waiting.clear();
         sent.clear();
+        bodies.clear();
         outboxes.clear();
         ended.accept(this);
         if (isStarted) {

@@ -22,22 +22,27 @@ final class NettyPeerOutbox implements PeerOutbox {
     /** When more bytes than this are collected, they are passed to the link before the batch ends. */
     private static final int COLLECTED_BYTES_MAX = 256 << 10;
 
-    /** Some frames of one class in one buffer. */
-    record Segment(PeerClass trafficClass, ByteBuf bytes, int payloadBytes) {}
-
     private final PeerLink link;
     private final SerialExecutor caller;
     private final ByteBufAllocator allocator;
+    private final CreditQueues credit;
     private final Consumer<List<Segment>> taker;
     private final CRC32C crc = new CRC32C();
     private final @Nullable ByteBuf[] open = new ByteBuf[PeerClass.COUNT];
     private final int[] openPayload = new int[PeerClass.COUNT];
+    private final byte[] @Nullable [] openBody = new byte[PeerClass.COUNT][];
     private List<Segment> filled = new ArrayList<>();
     private int collectedBytes;
     private boolean isEndAnnounced;
 
     /** @param taker takes the segments of a batch, on the executor of the link */
-    NettyPeerOutbox(PeerLink link, SerialExecutor caller, ByteBufAllocator allocator, Consumer<List<Segment>> taker) {
+    NettyPeerOutbox(
+            PeerLink link,
+            SerialExecutor caller,
+            ByteBufAllocator allocator,
+            CreditQueues credit,
+            Consumer<List<Segment>> taker) {
+        this.credit = credit;
         this.link = link;
         this.caller = caller;
         this.allocator = allocator;
@@ -46,6 +51,15 @@ final class NettyPeerOutbox implements PeerOutbox {
 
     @Override
     public void send(PeerClass trafficClass, PeerServiceId service, ByteBuffer... parts) {
+        append(trafficClass, service, null, parts);
+    }
+
+    @Override
+    public void sendShared(PeerClass trafficClass, PeerServiceId service, byte[] body, ByteBuffer... parts) {
+        append(trafficClass, service, body, parts);
+    }
+
+    private void append(PeerClass trafficClass, PeerServiceId service, byte @Nullable [] body, ByteBuffer... parts) {
         caller.assertInside();
         int size = PeerFrame.sizeOf(parts);
         int payload = size - PeerFrame.HEADER_BYTES - PeerFrame.ADDRESS_BYTES;
@@ -57,14 +71,20 @@ final class NettyPeerOutbox implements PeerOutbox {
         }
         int index = trafficClass.ordinal();
         ByteBuf segment = open[index];
-        if (segment == null || segment.writableBytes() < size) {
+        boolean isOtherBody = body != null && openBody[index] != null && openBody[index] != body;
+        if (segment == null || segment.writableBytes() < size || isOtherBody) {
             fill(trafficClass);
             // Each segment is larger than those before it, because one that grows would be copied.
-            segment = allocator.buffer(
-                    Math.max(size, Math.min(SEGMENT_BYTES_MAX, SEGMENT_BYTES_MIN + 4 * collectedBytes)));
+            // The next body ends a segment early, so a large one would stay mostly empty.
+            int growth = body == null ? 4 * collectedBytes : 0;
+            segment = allocator.buffer(Math.max(size, Math.min(SEGMENT_BYTES_MAX, SEGMENT_BYTES_MIN + growth)));
             open[index] = segment;
         }
-        PeerFrame.append(segment, crc, index, service.number(), parts);
+        PeerFrame.append(segment, crc, body == null ? index : index | PeerFrame.HAS_BODY, service.number(), parts);
+        if (body != null) {
+            openBody[index] = body;
+        }
+        credit.charge(trafficClass, payload);
         openPayload[index] += payload;
         collectedBytes += size;
         if (collectedBytes > COLLECTED_BYTES_MAX) {
@@ -79,7 +99,8 @@ final class NettyPeerOutbox implements PeerOutbox {
         int index = trafficClass.ordinal();
         ByteBuf segment = open[index];
         if (segment != null) {
-            filled.add(new Segment(trafficClass, segment, openPayload[index]));
+            filled.add(new Segment(trafficClass, segment, openPayload[index], openBody[index]));
+            openBody[index] = null;
             open[index] = null;
             openPayload[index] = 0;
         }

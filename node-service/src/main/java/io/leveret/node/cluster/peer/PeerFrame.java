@@ -23,6 +23,10 @@ final class PeerFrame {
     static final int PING = 7;
     static final int RECEIVED = 8;
     static final int END = 9;
+    static final int BODY = 10;
+
+    /** Added to the class byte of a frame whose payload continues with the selected {@link SharedBodies shared body}. */
+    static final int HAS_BODY = 0x10;
 
     /** The payloads of a ping that is a probe. Releases before 1.1.0 ignore them. */
     static final byte PROBE_REQUEST = 1;

@@ -52,7 +52,7 @@ public interface PeerLink {
     PeerOutbox outbox(SerialExecutor caller);
 
     /**
-     * False while the link is interrupted, and while frames of this class wait for credit. Then {@link
+     * False while the link is interrupted, and while the frames given to its outboxes fill the window of this class. Then {@link
      * PeerListener#writable} is called. Frames that are sent meanwhile take memory, so a sender that can wait must wait.
      */
     boolean isWritable(PeerClass trafficClass);

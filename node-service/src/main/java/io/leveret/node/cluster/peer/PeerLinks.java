@@ -33,6 +33,7 @@ final class PeerLinks {
     private final ConcurrentHashMap<String, PeerRefusal> loggedRefusals = new ConcurrentHashMap<>();
 
     private final Set<String> loggedTlsFailures = ConcurrentHashMap.newKeySet();
+    private final BodyInterner interner = new BodyInterner();
     private final AtomicLong linkNumbers = new AtomicLong();
     private volatile boolean isClosed;
 
@@ -144,6 +145,7 @@ final class PeerLinks {
                 new NettyPeerLink.Identity(linkNumbers.incrementAndGet(), id),
                 services,
                 limits,
+                interner,
                 ended -> links.remove(ended.peer(), ended));
         loggedRefusals.remove(peer.value());
         loggedTlsFailures.remove(peer.value());

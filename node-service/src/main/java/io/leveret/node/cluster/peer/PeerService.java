@@ -15,6 +15,11 @@ public interface PeerService {
      */
     void received(PeerLink link, PeerClass trafficClass, ByteBuffer payload);
 
+    /** Takes a frame of {@link PeerOutbox#sendShared}. The body takes no credit. */
+    default void receivedShared(PeerLink link, PeerClass trafficClass, ByteBuffer payload, byte[] body) {
+        throw new IllegalArgumentException("unexpected shared body");
+    }
+
     /** True when the service calls {@link PeerLink#release} itself, with the payload's size, for each frame. */
     default boolean releasesItself() {
         return false;

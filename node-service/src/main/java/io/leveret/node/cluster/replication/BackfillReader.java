@@ -1,57 +1,92 @@
 package io.leveret.node.cluster.replication;
 
 import io.leveret.node.broker.queue.LiveMessage;
+import io.leveret.node.cluster.peer.PeerLink;
+import io.leveret.node.cluster.replication.core.LeaderCore;
+import io.leveret.node.cluster.replication.core.LeaderSettings;
 import io.leveret.node.cluster.replication.core.MessageCopy;
 import io.leveret.node.cluster.replication.core.MirrorSession;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the messages that a mirror lacks. A read waits while the link to the mirror has no credit for backfill, and
- * while a memory or disk alarm lasts. Owned by the queue's executor. Bound: the core asks for one read for each mirror
- * at a time.
+ * Reads the messages that a mirror lacks, with a permit of the {@link SyncScheduler}. A read that waits keeps only its
+ * size, and the core chooses the messages again: thousands of waiting queues cannot each hold a batch of entries. Owned
+ * by the queue's executor.
  */
 final class BackfillReader {
-    private record Waiting(int node, List<LiveMessage> wanted, Consumer<List<MessageCopy>> then) {}
-
     private final ReplicaParts replica;
-    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+
+    /** Set while the core chooses the messages for a granted read. */
+    private SyncScheduler.@Nullable Permit granted;
+
     private boolean isClosed;
 
     BackfillReader(ReplicaParts replica) {
         this.replica = replica;
     }
 
-    void read(MirrorSession session, List<LiveMessage> wanted, Consumer<List<MessageCopy>> then) {
-        read(new Waiting(session.node(), wanted, then));
-    }
-
-    private void read(Waiting request) {
-        if (replica.links().isBackfillBlocked(request.node())
-                || replica.context().isBackfillPaused()) {
-            waiting.add(request);
+    void read(LeaderCore core, MirrorSession session, List<LiveMessage> wanted) {
+        long bytes = bytes(wanted);
+        SyncScheduler.Permit permit = granted;
+        PeerLink link = replica.links().link(session.node());
+        if (link == null || !link.isOpen()) {
+            return; // the session ends with its link
+        }
+        if (permit != null && bytes <= permit.bytes()) {
+            read(replica, wanted, permit, copies -> {
+                if (!isClosed) {
+                    core.bodiesRead(session, copies);
+                }
+            });
+            granted = null;
         } else {
-            replica.disk()
-                    .readCopies(
-                            request.wanted(),
-                            copies -> replica.executor().run(() -> {
-                                if (!isClosed) {
-                                    request.then().accept(copies);
-                                }
-                            }));
+            // Consumers change the choice meanwhile. The margin keeps the permit valid.
+            long reserved = Math.max(bytes, Math.min(2 * bytes, LeaderSettings.DEFAULT.syncBatchBytes()));
+            replica.context()
+                    .sync
+                    .submit(
+                            new SyncScheduler.Request(link, session.missingCount(), reserved),
+                            later -> replica.executor().execute(() -> resume(core, session, later)));
         }
     }
 
-    /** Tries the waiting reads again: the link has credit, an alarm ended, or time has passed. */
-    void retry() {
-        for (int left = waiting.size(); left > 0; left--) {
-            read(waiting.remove());
+    private void resume(LeaderCore core, MirrorSession session, SyncScheduler.Permit permit) {
+        granted = permit;
+        try {
+            if (!isClosed) {
+                core.resumeBackfill(session);
+                replica.batchEnd().plan();
+            }
+        } finally {
+            if (granted != null) {
+                granted = null;
+                permit.release();
+            }
         }
+    }
+
+    static long bytes(List<LiveMessage> messages) {
+        return messages.stream().mapToLong(LiveMessage::bytes).sum();
+    }
+
+    /** Reads messages for another replica, and releases the permit when {@code send} has passed them to the link. */
+    static void read(
+            ReplicaParts replica,
+            List<LiveMessage> wanted,
+            SyncScheduler.Permit permit,
+            Consumer<List<MessageCopy>> send) {
+        replica.disk().readCopies(wanted, copies -> {
+            replica.executor().call(() -> {
+                send.accept(copies);
+                replica.batchEnd().plan();
+            });
+            permit.release();
+        });
     }
 
     void close() {
         isClosed = true;
-        waiting.clear();
     }
 }

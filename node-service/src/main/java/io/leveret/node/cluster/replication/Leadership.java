@@ -69,6 +69,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
     private final MirrorStreams streams;
     private final BackfillReader backfill;
     private final ServedQueue served;
+    private final AdmissionQueue admission;
     private final QueueDeleter deleter;
     private final AutoDelete autoDelete;
     private final LostBodies lost;
@@ -93,7 +94,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
         this.context = replica.context();
         this.disk = replica.disk();
         this.windows = new MirrorWindows(context.unanswered);
-        this.streams = new MirrorStreams(replica.links(), windows);
+        this.streams = new MirrorStreams(replica, windows);
         this.backfill = new BackfillReader(replica);
         ReplicaState state = replica.state();
         MessageId inherited = state.end();
@@ -134,6 +135,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
                 policy.mode(),
                 PlannedMove.USUAL,
                 () -> context.deliveredAtStop.isNoted(replica.generation()));
+        this.admission = new AdmissionQueue(replica, core, served::received);
         this.deleter = new QueueDeleter(replica, queue, placement.epoch());
         // Only the first epoch of a queue is open before its leader has started.
         this.autoDelete = new AutoDelete(
@@ -171,10 +173,6 @@ public final class Leadership implements LeaderOutput, QueueEnd {
         return core;
     }
 
-    BackfillReader backfill() {
-        return backfill;
-    }
-
     /** Policy, arguments or configuration changed. */
     void configure(QueuePolicy policy) {
         core.configure(policy.replication());
@@ -184,7 +182,11 @@ public final class Leadership implements LeaderOutput, QueueEnd {
     }
 
     void received(OriginMessage.ToLeader message) {
-        served.received(message);
+        admission.add(message);
+    }
+
+    void afterPublishes(Runnable task) {
+        admission.afterPublishes(task);
     }
 
     void restore(RestorePage page, CompletableFuture<RestorePage.Progress> answer) {
@@ -237,6 +239,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
 
     /** Called at the end of each batch: commits, answers origins, and sends the events of the batch to the mirrors. */
     void endOfBatch() {
+        admission.endOfBatch();
         served.endOfBatch();
         if (trace != null) {
             trace.look();
@@ -246,7 +249,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
             isUrgent = false;
             streams.flush(core);
         }
-        for (MirrorSession each : windows.full()) {
+        for (MirrorSession each : windows.full(core)) {
             LOG.debug(
                     "queue {}: the mirror on node {} has too many unacknowledged events", replica.name(), each.node());
             core.endSession(each);
@@ -281,13 +284,13 @@ public final class Leadership implements LeaderOutput, QueueEnd {
 
     void tick(long nowNanos) {
         served.tick(nowNanos);
-        backfill.retry();
+        admission.tick(nowNanos);
         watchCommits(nowNanos);
     }
 
     /** Whether no time-out runs. */
     boolean isIdle() {
-        return core.isIdle() && !plannedMove().isUnderWay();
+        return core.isIdle() && admission.isEmpty() && !plannedMove().isUnderWay();
     }
 
     private void watchCommits(long nowNanos) {
@@ -388,6 +391,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
 
     void end() {
         isEnded = true;
+        admission.close();
         if (trace != null) {
             trace.end();
         }
@@ -491,10 +495,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
 
     @Override
     public void readForBackfill(MirrorSession session, List<LiveMessage> wanted) {
-        backfill.read(session, wanted, copies -> {
-            core.bodiesRead(session, copies);
-            replica.batchEnd().plan();
-        });
+        backfill.read(core, session, wanted);
     }
 
     @Override

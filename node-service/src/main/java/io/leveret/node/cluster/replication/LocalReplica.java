@@ -306,6 +306,15 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         }
     }
 
+    /** Runs the task when the publishes that wait for admission are in the queue, or refused. Called on the executor. */
+    public void afterPublishes(Runnable task) {
+        if (leadership == null) {
+            task.run();
+        } else {
+            leadership.afterPublishes(task);
+        }
+    }
+
     /** A message of another replica. */
     void fromReplica(PeerLink link, int node, ReplicaMessage message) {
         if (!useLink(link, node)) {
@@ -353,13 +362,6 @@ public final class LocalReplica implements ReplicaLoop.Listener {
             mirroring.disconnected(node);
         }
         parts.batchEnd().plan();
-    }
-
-    /** A link has credit for backfill again. */
-    void backfillWritable() {
-        if (leadership != null) {
-            leadership.backfill().retry();
-        }
     }
 
     // ---- batches, disk and time

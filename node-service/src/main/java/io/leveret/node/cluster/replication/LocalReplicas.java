@@ -3,6 +3,7 @@ package io.leveret.node.cluster.replication;
 import io.leveret.model.NodeRole;
 import io.leveret.model.QueueName;
 import io.leveret.model.control.MessageTrace;
+import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.MemoryBudget;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.cluster.metadata.ClusterCommand;
@@ -220,7 +221,12 @@ public final class LocalReplicas {
 
     /** A memory or disk alarm began or ended. Mirrors get no older messages while it lasts. Any thread. */
     public void pauseBackfill(boolean isPaused) {
-        context.pauseBackfill(isPaused);
+        context.sync.pauseBackfill(isPaused);
+    }
+
+    /** Whether the body may cross a link once for all queues of the message. Any thread. */
+    public boolean mayShareBody(Message message) {
+        return context.mayShareBody(message);
     }
 
     // ---- metadata

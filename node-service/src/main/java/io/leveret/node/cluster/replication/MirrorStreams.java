@@ -12,6 +12,7 @@ import io.leveret.node.cluster.replication.core.ReplicaRecordCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the events of one queue to its mirrors. An event is encoded once, for the journal and all mirrors. The events
@@ -22,8 +23,7 @@ final class MirrorStreams {
     /** The largest frame, unless a single event is larger: as much as the socket takes at a time. */
     private static final int FRAME_BYTES_MAX = 128 << 10;
 
-    private static final int NUMBER_BYTES_MAX = 10;
-
+    private final ReplicaContext context;
     private final ReplicaLinks links;
     private final MirrorWindows windows;
 
@@ -33,13 +33,15 @@ final class MirrorStreams {
     private List<MirrorSession> receivers = List.of();
     private int events;
     private int bytes;
+    private boolean hasPersistent;
     private MessageId last = MessageId.ZERO;
 
     /** The sessions that have not heard of the last commit. */
     private List<MirrorSession> untold = List.of();
 
-    MirrorStreams(ReplicaLinks links, MirrorWindows windows) {
-        this.links = links;
+    MirrorStreams(ReplicaParts replica, MirrorWindows windows) {
+        this.context = replica.context();
+        this.links = replica.links();
         this.windows = windows;
     }
 
@@ -50,22 +52,15 @@ final class MirrorStreams {
         }
         receivers = sessions;
         Message message = ReplicaRecordCodec.tail(event);
-        int headBytes = head.remaining() + (message == null ? 0 : message.header().length);
-        int size = headBytes + (message == null ? 0 : message.body().length);
-        RecordWriter start = new RecordWriter(NUMBER_BYTES_MAX + headBytes);
-        start.putVar(size);
-        start.putBuffer(head);
-        if (message == null) {
-            parts.add(start.view());
-        } else {
-            start.putRaw(message.header(), 0, message.header().length);
-            parts.add(start.view());
-            parts.add(ByteBuffer.wrap(message.body()));
-        }
+        bytes += ReplicaMessageCodec.addRecord(parts, head, message);
         events++;
-        bytes += size;
         last = event.id();
-        if (bytes > FRAME_BYTES_MAX) {
+        hasPersistent |= message != null && message.isPersistent();
+        if (message != null && context.mayShareBody(message)) {
+            // A shared body can only be the end of a frame.
+            parts.remove(parts.size() - 1);
+            send(receivers, message.body(), core);
+        } else if (bytes > FRAME_BYTES_MAX) {
             flush(core);
         }
     }
@@ -78,7 +73,7 @@ final class MirrorStreams {
     /** Sends the events that wait, if there are any. */
     void flush(LeaderCore core) {
         if (events > 0) {
-            send(receivers, core);
+            send(receivers, null, core);
         }
     }
 
@@ -86,25 +81,26 @@ final class MirrorStreams {
     void flushAll(LeaderCore core) {
         flush(core);
         if (!untold.isEmpty()) {
-            send(untold, core);
+            send(untold, null, core);
         }
     }
 
-    private void send(List<MirrorSession> sessions, LeaderCore core) {
+    private void send(List<MirrorSession> sessions, byte @Nullable [] sharedBody, LeaderCore core) {
         ByteBuffer[] frame = new ByteBuffer[1 + parts.size()];
         for (int i = 1; i < frame.length; i++) {
             frame[i] = parts.get(i - 1);
         }
+        InFlight.Batch batch = new InFlight.Batch(last, bytes, hasPersistent);
         for (int i = 0; i < sessions.size(); i++) {
             MirrorSession session = sessions.get(i);
-            if (links.isBound(session.node()) && !windows.isFull(session)) {
+            if (links.isBound(session.node())
+                    && (events == 0
+                            ? !windows.isFull(session)
+                            : windows.tryAdd(session, batch, core.isNeeded(session.node())))) {
                 RecordWriter head = new RecordWriter(64);
                 ReplicaMessageCodec.writeEventsHead(head, core.epoch(), session.id(), core.committed(), events);
                 frame[0] = head.view();
-                links.send(session.node(), PeerClass.LIVE, frame);
-                if (events > 0) {
-                    windows.sent(session, last, bytes);
-                }
+                links.send(session.node(), PeerClass.LIVE, sharedBody, frame);
             }
         }
         if (sessions.equals(untold)) {
@@ -113,5 +109,6 @@ final class MirrorStreams {
         parts.clear();
         events = 0;
         bytes = 0;
+        hasPersistent = false;
     }
 }

@@ -1,27 +1,24 @@
 package io.leveret.node.cluster.replication;
 
-import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.MirrorSession;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Notes what each mirror of one queue leaves unanswered, and finds those that leave too much: see {@link
- * UnansweredBytes}. Such a mirror gets nothing more in its session. Owned by the queue's executor.
+ * Tracks the events that each mirror of one queue has been sent and has not stored. The {@link AdmissionQueue} bounds
+ * them for a mirror that commits wait for. Any other mirror must not slow publishers down, so its session ends when it
+ * exceeds its share of the {@link UnansweredBytes}. Owned by the queue's executor.
  */
 final class MirrorWindows {
-    /** A frame of events. */
-    private record Sent(MessageId last, int bytes) {}
-
     private static final class Window {
         final AtomicLong all;
         final MirrorSession session;
-        final ArrayDeque<Sent> unanswered = new ArrayDeque<>();
-        long bytes;
+        final InFlight inFlight = new InFlight();
         boolean isFull;
         boolean isEnded;
 
@@ -31,20 +28,13 @@ final class MirrorWindows {
         }
 
         void clear() {
-            all.addAndGet(-bytes);
-            bytes = 0;
-            unanswered.clear();
+            all.addAndGet(-inFlight.bytes());
         }
 
-        void answered(MessageId received) {
-            long before = bytes;
-            for (Sent first = unanswered.peek();
-                    first != null && first.last().compareTo(received) <= 0;
-                    first = unanswered.peek()) {
-                bytes -= unanswered.remove().bytes();
-            }
-            if (bytes != before) {
-                all.addAndGet(bytes - before);
+        void acknowledge() {
+            long stored = inFlight.acknowledge(session.received(), session.durable());
+            if (stored > 0) {
+                all.addAndGet(-stored);
             }
         }
     }
@@ -56,21 +46,27 @@ final class MirrorWindows {
         this.byNode = byNode;
     }
 
-    /** Events were sent. @param last the last of them */
-    void sent(MirrorSession session, MessageId last, int bytes) {
+    /**
+     * Reserves room for events before they are sent.
+     *
+     * @param isNeeded whether commits wait for the mirror
+     * @return false if the mirror gets nothing more in this session
+     */
+    boolean tryAdd(MirrorSession session, InFlight.Batch batch, boolean isNeeded) {
         Window window = windows.computeIfAbsent(session.node(), node -> new Window(byNode.of(node), session));
-        window.answered(session.received());
-        window.unanswered.add(new Sent(last, bytes));
-        window.bytes += bytes;
-        long all = window.all.addAndGet(bytes);
-        byNode.sent(session.node(), bytes, all);
-        window.isFull |= window.bytes > UnansweredBytes.allowed(all);
+        window.acknowledge();
+        window.isFull |= !isNeeded && window.inFlight.bytes() >= UnansweredBytes.allowed(window.all.get());
+        if (!window.isFull) {
+            window.inFlight.add(batch);
+            byNode.sent(session.node(), batch.bytes(), window.all.addAndGet(batch.bytes()));
+        }
+        return !window.isFull;
     }
 
-    /** The size of the events that the mirror has not answered. */
+    /** The size of the events that the mirror has not stored. */
     long unansweredBytes(MirrorSession session) {
         Window window = windows.get(session.node());
-        return window == null ? 0 : window.bytes;
+        return window == null ? 0 : window.inFlight.bytes();
     }
 
     /** Whether the mirror gets nothing more in this session. */
@@ -80,11 +76,16 @@ final class MirrorWindows {
     }
 
     /** Takes the answers of the batch. @return the sessions that must end, each once */
-    List<MirrorSession> full() {
+    List<MirrorSession> full(LeaderCore core) {
         List<MirrorSession> full = List.of();
-        for (Window each : windows.values()) {
-            each.answered(each.session.received());
-            if (each.isFull && !each.isEnded) {
+        for (Iterator<Window> all = windows.values().iterator(); all.hasNext(); ) {
+            Window each = all.next();
+            each.acknowledge();
+            if (core.placement().replica(each.session.node()) == null) {
+                // A removed mirror acknowledges nothing more.
+                each.clear();
+                all.remove();
+            } else if (each.isFull && !each.isEnded) {
                 each.isEnded = true;
                 full = full.isEmpty() ? new ArrayList<>() : full;
                 full.add(each.session);

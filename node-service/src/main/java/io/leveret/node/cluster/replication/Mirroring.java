@@ -17,7 +17,7 @@ import java.util.List;
  * counterpart while the replica leads. Owned by the queue's executor.
  */
 final class Mirroring implements ReplicaOutput {
-    /** More is answered at once, because the leader keeps events in memory until then: see {@link MirrorWindows}. */
+    /** More is answered at once, because the leader keeps events in memory until then. */
     private static final int UNANSWERED_BYTES_MAX = 128 << 10;
 
     private final ReplicaParts replica;
@@ -81,8 +81,7 @@ final class Mirroring implements ReplicaOutput {
 
     /**
      * Answers the leader. A persistent message is confirmed only after the fsync, so one answer at that time also tells
-     * that it was received. A transient message has no fsync to wait for. A slow disk must not let the
-     * mirrors of many queues fill the window of the link.
+     * that it was received. A transient message has no fsync to wait for.
      */
     void endOfBatch() {
         if (!isAllJournalled
@@ -136,14 +135,26 @@ final class Mirroring implements ReplicaOutput {
 
     @Override
     public void readForMerge(ReplicaMessage.SessionId session, RunSet covered, List<LiveMessage> wanted) {
-        replica.disk()
-                .readCopies(
-                        wanted,
-                        copies -> replica.executor().run(() -> {
-                            if (!isEnded) {
-                                core.bodiesRead(session, covered, copies);
-                                replica.batchEnd().plan();
+        PeerLink link = replica.links().link(core.leader());
+        if (link == null) {
+            return; // the session has ended with its link
+        }
+        SyncScheduler.Request request =
+                new SyncScheduler.Request(link, SyncScheduler.MERGE, BackfillReader.bytes(wanted));
+        replica.context()
+                .sync
+                .submit(
+                        request,
+                        permit -> replica.executor().execute(() -> {
+                            if (isEnded) {
+                                permit.release();
+                                return;
                             }
+                            BackfillReader.read(replica, wanted, permit, copies -> {
+                                if (!isEnded) {
+                                    core.bodiesRead(session, covered, copies);
+                                }
+                            });
                         }));
     }
 }

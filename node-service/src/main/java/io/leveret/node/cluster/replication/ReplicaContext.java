@@ -1,12 +1,16 @@
 package io.leveret.node.cluster.replication;
 
 import io.leveret.model.NodeName;
+import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.MemoryBudget;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.peer.PeerTransport;
 import io.leveret.node.cluster.replication.core.MirrorEviction;
 import io.leveret.node.journal.Journal;
+import io.leveret.node.runtime.HeapShare;
 import io.leveret.node.runtime.NodeClock;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +33,8 @@ final class ReplicaContext {
     final FoundMessages found = new FoundMessages();
     final DeletionLog deletions;
     final UnansweredBytes unanswered;
+    final AdmissionScheduler admission = new AdmissionScheduler(HeapShare.REPLICATION_WINDOW.bytes());
+    final SyncScheduler sync = new SyncScheduler();
     /** Null if mirrors always get their deadline. */
     final @Nullable MirrorEviction eviction;
 
@@ -36,7 +42,6 @@ final class ReplicaContext {
     /** Changes with the metadata. */
     private volatile NodeNumbers numbers;
 
-    private volatile boolean isBackfillPaused;
     private volatile boolean isPaused;
     /** Set once by {@link LocalReplicas#deadLetterThrough}. */
     private volatile DeadLetterSinks deadLetters = DeadLetterSinks.DROPPING;
@@ -91,13 +96,9 @@ final class ReplicaContext {
         return numbers.number(store.localNode());
     }
 
-    /** Whether a memory or disk alarm stops the sending of older messages to mirrors. */
-    boolean isBackfillPaused() {
-        return isBackfillPaused;
-    }
-
-    void pauseBackfill(boolean isPaused) {
-        isBackfillPaused = isPaused;
+    /** Whether the message may be sent with {@link io.leveret.node.cluster.peer.PeerOutbox#sendShared}. */
+    boolean mayShareBody(Message message) {
+        return message.isShared() && new FeatureFlags(store.cluster()).isEnabled(Feature.SHARED_BODIES);
     }
 
     /** Whether this node has no Raft majority. */

@@ -67,28 +67,40 @@ final class ReplicaLinks {
         return links.remove(node, link);
     }
 
-    /** Whether backfill to the node must wait until its link has credit again. */
-    boolean isBackfillBlocked(int node) {
-        PeerLink link = links.get(node);
-        return link != null && !link.isWritable(PeerClass.BACKFILL);
+    /** The link that sessions with the node use, or null. */
+    @Nullable
+    PeerLink link(int node) {
+        return links.get(node);
     }
 
     /** Sends a message to the replica on that node. Without a link the message is dropped. */
     void send(int node, ReplicaMessage message) {
         PeerClass trafficClass = message instanceof ReplicaMessage.Backfill ? PeerClass.BACKFILL : PeerClass.LIVE;
         if (isBound(node)) {
-            send(node, trafficClass, ByteBuffer.wrap(ReplicaMessageCodec.encode(message)));
+            send(
+                    node,
+                    trafficClass,
+                    null,
+                    ReplicaMessageCodec.encodeParts(message).toArray(ByteBuffer[]::new));
         }
     }
 
-    /** Sends one message in encoded parts. Without a link it is dropped. */
-    void send(int node, PeerClass trafficClass, ByteBuffer... parts) {
+    /**
+     * Sends one message in encoded parts. Without a link it is dropped.
+     *
+     * @param sharedBody the end of the message, if other queues send the same array
+     */
+    void send(int node, PeerClass trafficClass, byte @Nullable [] sharedBody, ByteBuffer... parts) {
         @Nullable PeerLink link = links.get(node);
         if (link != null) {
             ByteBuffer[] frame = new ByteBuffer[parts.length + 1];
             frame[0] = frameHead;
             System.arraycopy(parts, 0, frame, 1, parts.length);
-            link.outbox(executor).send(trafficClass, PeerServiceId.REPLICAS, frame);
+            if (sharedBody == null) {
+                link.outbox(executor).send(trafficClass, PeerServiceId.REPLICAS, frame);
+            } else {
+                link.outbox(executor).sendShared(trafficClass, PeerServiceId.REPLICAS, sharedBody, frame);
+            }
         }
     }
 }

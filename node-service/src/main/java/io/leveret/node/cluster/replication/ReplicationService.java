@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.replication;
 
+import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.cluster.peer.PeerClass;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.peer.PeerListener;
@@ -40,16 +41,25 @@ final class ReplicationService implements PeerService, PeerListener {
 
     @Override
     public void received(PeerLink link, PeerClass trafficClass, ByteBuffer in) {
+        dispatch(link, trafficClass, in, null);
+    }
+
+    @Override
+    public void receivedShared(PeerLink link, PeerClass trafficClass, ByteBuffer in, byte[] body) {
+        dispatch(link, trafficClass, in, body);
+    }
+
+    private void dispatch(PeerLink link, PeerClass trafficClass, ByteBuffer in, byte @Nullable [] body) {
         int bytes = in.remaining();
         long incarnation = in.getLong();
         int node = context.numbers().number(link.peer());
-        LocalReplica replica = node == NodeNumbers.UNKNOWN ? null : receiver(incarnation, link, node, in);
+        LocalReplica replica = node == NodeNumbers.UNKNOWN ? null : receiver(incarnation, link, node, in, body);
         if (replica == null) {
             // The metadata that opens the replica is on its way. The other side repeats the message.
             link.release(trafficClass, bytes);
             return;
         }
-        ReplicaMessage message = decode(in);
+        ReplicaMessage message = decode(in, body);
         SerialExecutor here = link.executor();
         if (here == replica.executor().loop()) {
             replica.executor().run(() -> replica.fromReplica(link, node, message));
@@ -63,18 +73,20 @@ final class ReplicationService implements PeerService, PeerListener {
         }
     }
 
-    private @Nullable LocalReplica receiver(long incarnation, PeerLink link, int node, ByteBuffer in) {
+    private @Nullable LocalReplica receiver(
+            long incarnation, PeerLink link, int node, ByteBuffer in, byte @Nullable [] body) {
         LocalReplica replica = replicas.find(incarnation);
         if ((replica == null || !replica.isPlaced())
                 && in.remaining() <= EarlyHellos.FRAME_BYTES_MAX
-                && decode(in) instanceof ReplicaMessage.Hello hello) {
+                && decode(in, body) instanceof ReplicaMessage.Hello hello) {
             return early.keep(incarnation, link, node, hello);
         }
         return replica;
     }
 
-    private static ReplicaMessage decode(ByteBuffer in) {
-        return ReplicaMessageCodec.decode(in.array(), in.arrayOffset() + in.position(), in.remaining());
+    private static ReplicaMessage decode(ByteBuffer in, byte @Nullable [] body) {
+        return ReplicaMessageCodec.decode(
+                new RecordReader(in.array(), in.arrayOffset() + in.position(), in.remaining()).withTrailer(body));
     }
 
     /**
@@ -111,6 +123,7 @@ final class ReplicationService implements PeerService, PeerListener {
 
     @Override
     public void linkDown(PeerLink link) {
+        context.sync.dispatch();
         int node = context.numbers().number(link.peer());
         if (node != NodeNumbers.UNKNOWN) {
             replicas.all()
@@ -122,7 +135,7 @@ final class ReplicationService implements PeerService, PeerListener {
     @Override
     public void writable(PeerLink link, PeerClass trafficClass) {
         if (trafficClass == PeerClass.BACKFILL) {
-            replicas.all().forEach(replica -> link.executor().handOver(replica.executor(), replica::backfillWritable));
+            context.sync.dispatch();
         }
     }
 }

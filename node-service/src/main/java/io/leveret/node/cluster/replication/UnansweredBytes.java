@@ -1,21 +1,23 @@
 package io.leveret.node.cluster.replication;
 
+import io.leveret.node.runtime.HeapShare;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * How many bytes of events each other node has got from all leaders here, and not answered. All mirrors on a node share
- * the window of its link. So that a slow one leaves room for the others, a queue may use no more than what is free:
- * one slow mirror gets half of the window, two get a third each. Any thread.
+ * How many bytes of events each other node has got from all leaders here, and not stored. So that a mirror which is
+ * catching up leaves room for the others, it may use no more than what is free: one slow mirror gets half of the window,
+ * two get a third each. Any thread.
  */
 final class UnansweredBytes {
-    /** The window of live frames, so that a node whose mirrors are all slow does not fill the link either. */
-    private static final long WINDOW_BYTES = 16 << 20;
+    /** Half of it is for the in-sync mirrors, which have their own {@link AdmissionScheduler}. */
+    private static final long WINDOW_BYTES = 2 * HeapShare.REPLICATION_WINDOW.bytes();
+
     /** What every mirror may leave unanswered, while the node has not left {@link #NODE_BYTES_MAX} unanswered. */
     private static final long MIRROR_BYTES_MIN = 128 << 10;
 
-    private static final long NODE_BYTES_MAX = 4 * WINDOW_BYTES;
+    private static final long NODE_BYTES_MAX = WINDOW_BYTES * 3 / 2;
 
     private static final long BUSY_BYTES_MIN = 512 << 10;
     /** 25 MB per second. */
@@ -31,7 +33,7 @@ final class UnansweredBytes {
     }
 
     /** More was sent to a node, which now leaves {@code all} unanswered. */
-    void sent(int node, int bytes, long all) {
+    void sent(int node, long bytes, long all) {
         if (all >= BUSY_BYTES_MIN) {
             long now = clock.getAsLong();
             busyUntil.compute(node, (key, until) -> {

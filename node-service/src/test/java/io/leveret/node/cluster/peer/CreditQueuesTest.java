@@ -2,7 +2,6 @@ package io.leveret.node.cluster.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.node.cluster.peer.NettyPeerOutbox.Segment;
 import io.netty.buffer.Unpooled;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +12,7 @@ class CreditQueuesTest {
 
     private boolean isOverAfter(int count, int bytes) {
         for (int i = 0; i < count; i++) {
-            queues.add(new Segment(PeerClass.LIVE, Unpooled.EMPTY_BUFFER, bytes));
+            queues.add(new Segment(PeerClass.LIVE, Unpooled.EMPTY_BUFFER, bytes, null));
         }
         return queues.isOver(BOUND);
     }

@@ -12,6 +12,7 @@ import io.leveret.testing.FreePorts;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -255,7 +256,7 @@ class PeerLinkTest {
     }
 
     @Test
-    void aPeerThatReadsTooSlowlyLosesItsLinkBeforeMemoryIsFull() {
+    void aPeerThatReturnsNoCreditLosesItsLinkBeforeMemoryIsFull() {
         End a = new End(A, "secret", 10_000, 1 << 20);
         End b = new End(B, "secret", 10_000);
         b.transport.register(OTHER, new PeerService() {
@@ -273,6 +274,76 @@ class PeerLinkTest {
         a.send(B, PeerClass.BACKFILL, OTHER, new byte[frames][50_000]);
         await().until(() -> !link.isOpen());
         await().untilAsserted(() -> assertThat(a.events).containsSubsequence("up b", "down b", "up b"));
+    }
+
+    @Test
+    void aBacklogDoesNotCloseTheLinkToAPeerThatReads() {
+        End a = new End(A, "secret", 10_000, 1 << 20);
+        End b = new End(B, "secret", 10_000);
+        AtomicInteger frames = new AtomicInteger();
+        b.transport.register(OTHER, (link, trafficClass, payload) -> frames.incrementAndGet());
+        a.know(B, b);
+        PeerLink link = a.link(B);
+
+        boolean isWritable = CompletableFuture.supplyAsync(
+                        () -> {
+                            for (int i = 0; i < 400; i++) {
+                                link.outbox(link.executor())
+                                        .send(PeerClass.BACKFILL, OTHER, ByteBuffer.allocate(50_000));
+                            }
+                            return link.isWritable(PeerClass.BACKFILL);
+                        },
+                        link.executor())
+                .join();
+
+        assertThat(isWritable).isFalse();
+        await().until(() -> frames.get() == 400 && link.isWritable(PeerClass.BACKFILL));
+        assertThat(a.events).containsExactly("up b");
+    }
+
+    /** The bodies exceed the cache, so some are evicted and sent again. */
+    @Test
+    void sharedBodiesSurviveEvictionAndBrokenConnections() {
+        long seed = System.nanoTime();
+        Random random = new Random(seed);
+        End a = new End(A, "secret", 10_000);
+        End b = new End(B, "secret", 10_000);
+        byte[][] bodies = new byte[24][];
+        for (int i = 0; i < bodies.length; i++) {
+            bodies[i] = new byte[1 + random.nextInt(i % 2 == 0 ? 2_000 : 4 << 20)];
+            random.nextBytes(bodies[i]);
+        }
+        Queue<Boolean> matches = new ConcurrentLinkedQueue<>();
+        b.transport.register(OTHER, new PeerService() {
+            @Override
+            public void received(PeerLink link, PeerClass trafficClass, ByteBuffer payload) {}
+
+            @Override
+            public void receivedShared(PeerLink link, PeerClass trafficClass, ByteBuffer payload, byte[] body) {
+                matches.add(Arrays.equals(body, bodies[payload.get()]));
+            }
+        });
+        a.know(B, b);
+        PeerLink link = a.link(B);
+
+        for (int i = 1; i <= 400; i++) {
+            byte index = (byte) random.nextInt(bodies.length);
+            PeerClass trafficClass = random.nextBoolean() ? PeerClass.LIVE : PeerClass.CLIENT;
+            SerialExecutor caller = a.loops.next();
+            caller.execute(() -> {
+                link.outbox(caller).sendShared(trafficClass, OTHER, bodies[index], ByteBuffer.wrap(new byte[] {index}));
+                link.outbox(caller).send(trafficClass, OTHER, ByteBuffer.allocate(1));
+            });
+            if (i % 100 == 0) {
+                int half = i - 50;
+                await().until(() -> matches.size() >= half);
+                LinkProbe.breakConnection(link);
+            }
+        }
+
+        await().until(() -> matches.size() == 400 && link.isWritable(PeerClass.LIVE));
+        assertThat(matches).as("seed %d", seed).containsOnly(true);
+        assertThat(link.isOpen()).isTrue();
     }
 
     @Test

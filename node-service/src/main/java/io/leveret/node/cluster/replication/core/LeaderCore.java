@@ -191,7 +191,7 @@ public final class LeaderCore implements QueueLog {
      * Refuses a message and ends its session, or a later publish of the session could be accepted before this one. The
      * origin keeps what is unanswered, and tries again.
      */
-    void refuse(OriginMessage.ToLeader message) {
+    public void refuse(OriginMessage.ToLeader message) {
         ChannelKey key = message.channel();
         OriginChannel channel = origins.get(key);
         if (channel != null && channel.session == message.session()) {
@@ -495,6 +495,11 @@ public final class LeaderCore implements QueueLog {
         mirrors.bodiesRead(session, copies);
     }
 
+    /** Withdraws a {@link LeaderOutput#readForBackfill} that had to wait, and chooses its messages again. */
+    public void resumeBackfill(MirrorSession session) {
+        mirrors.resumeBackfill(session);
+    }
+
     /** sync_queue: sends mirrors the messages that they lack. */
     public void synchronise() {
         if (lag != null) {
@@ -512,6 +517,25 @@ public final class LeaderCore implements QueueLog {
     /** The mirrors that have a session. */
     public Collection<MirrorSession> sessions() {
         return inSync.sessions();
+    }
+
+    /** The mirror's session, or null. */
+    public @Nullable MirrorSession session(int node) {
+        return inSync.session(node);
+    }
+
+    /** Whether a commit waits for the replica on this node. */
+    public boolean isNeeded(int node) {
+        return inSync.isNeeded(node);
+    }
+
+    /** Whether the queue stores every message, whatever its delivery mode. */
+    public boolean isQuorum() {
+        return settings.isQuorum();
+    }
+
+    public ReplicaSet placement() {
+        return inSync.placement();
     }
 
     // ---- commit

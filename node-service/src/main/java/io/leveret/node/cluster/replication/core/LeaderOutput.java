@@ -25,7 +25,7 @@ public interface LeaderOutput extends ReplicaOutput {
 
     /**
      * Reads messages of the queue for a mirror, in this order, and gives them to {@link LeaderCore#bodiesRead} once, in
-     * this call or later. Alarms and the limit of bytes per second for synchronisation may delay it.
+     * this call or later. If the read must wait, it may call {@link LeaderCore#resumeBackfill} instead.
      */
     void readForBackfill(MirrorSession session, List<LiveMessage> wanted);
 

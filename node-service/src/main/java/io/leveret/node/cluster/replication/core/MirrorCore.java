@@ -99,6 +99,11 @@ public final class MirrorCore {
         return epoch;
     }
 
+    /** The node that this mirror follows, or {@link ReplicaSet#NOBODY}. */
+    public int leader() {
+        return leader;
+    }
+
     /** The number of the last Hello. After a leadership in the same boot the next core continues from it. */
     public long hello() {
         return hello;

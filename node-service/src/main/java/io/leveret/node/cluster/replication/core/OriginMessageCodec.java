@@ -7,6 +7,7 @@ import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.broker.message.RunSet;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The encoding of {@link OriginMessage}s inside a peer frame; all numbers are varints.
@@ -111,13 +112,18 @@ public final class OriginMessageCodec {
 
     /** Reads one message from a heap buffer, to its end. @throws CodecException when the bytes are not one */
     public static OriginMessage decode(ByteBuffer source) {
-        RecordReader in =
-                new RecordReader(source.array(), source.arrayOffset() + source.position(), source.remaining());
+        return decode(source, null);
+    }
+
+    /** @param sharedBody the body of a publish, if the link has carried it apart from the frame */
+    public static OriginMessage decode(ByteBuffer source, byte @Nullable [] sharedBody) {
+        RecordReader in = new RecordReader(source.array(), source.arrayOffset() + source.position(), source.remaining())
+                .withTrailer(sharedBody);
         int type = in.getByte();
         ChannelKey channel = new ChannelKey(in.getInt(), in.getVar(), in.getVar());
         OriginMessage message = switch (type) {
             case OPEN -> new OriginMessage.Open(channel, in.getVar(), in.getVar(), in.getVar(), in.getVar());
-            case PUBLISH -> readPublish(channel, in);
+            case PUBLISH -> readPublish(channel, in, sharedBody != null);
             case SETTLE -> new OriginMessage.Settle(channel, in.getVar(), in.getVar(), in.getVar(), readIds(in));
             case CLOSE -> new OriginMessage.Close(channel, in.getVar(), in.getVar(), in.getVar());
             case ANSWERED -> new OriginMessage.Answered(channel, in.getVar(), in.getVar(), in.getFlag());
@@ -139,7 +145,7 @@ public final class OriginMessageCodec {
         return ids;
     }
 
-    private static OriginMessage.Publish readPublish(ChannelKey channel, RecordReader in) {
+    private static OriginMessage.Publish readPublish(ChannelKey channel, RecordReader in, boolean isShared) {
         long epoch = in.getVar();
         long session = in.getVar();
         long number = in.getVar();
@@ -157,6 +163,7 @@ public final class OriginMessageCodec {
         Message message = new Message(
                 exchange, routingKey, in.getRaw(headerLength), in.getRaw(bodyLength), (flags & IS_PERSISTENT) != 0);
         Message named = name == null ? message : message.withOrigin(name);
-        return new OriginMessage.Publish(channel, epoch, session, number, floor, firstEpoch, named);
+        return new OriginMessage.Publish(
+                channel, epoch, session, number, floor, firstEpoch, isShared ? named.shared() : named);
     }
 }

@@ -227,6 +227,13 @@ final class Reconciliation {
         }
     }
 
+    void resumeBackfill(MirrorSession session) {
+        session.isReading = false;
+        if (inSync.session(session.node()) == session) {
+            pump(session);
+        }
+    }
+
     void bodiesRead(MirrorSession session, List<MessageCopy> copies) {
         session.isReading = false;
         if (inSync.session(session.node()) != session) {

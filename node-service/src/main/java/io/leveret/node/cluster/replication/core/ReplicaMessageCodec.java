@@ -1,12 +1,15 @@
 package io.leveret.node.cluster.replication.core;
 
 import io.leveret.node.broker.message.CodecException;
+import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.cluster.replication.core.ReplicaMessage.SessionId;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The encoding of {@link ReplicaMessage}s inside a peer frame.
@@ -31,13 +34,59 @@ public final class ReplicaMessageCodec {
     private static final int ANSWER = 12;
     private static final int ENDED = 13;
 
+    private static final int VARINT_BYTES_MAX = 10;
+
     private ReplicaMessageCodec() {}
 
     /** The whole message. */
     public static byte[] encode(ReplicaMessage message) {
         RecordWriter out = new RecordWriter(128);
-        write(out, message);
+        encodeParts(message).forEach(out::putBuffer);
         return out.toByteArray();
+    }
+
+    /** The whole message, in parts that wrap the bodies of a backfill or merge instead of copying them. */
+    public static List<ByteBuffer> encodeParts(ReplicaMessage message) {
+        RecordWriter out = new RecordWriter(128);
+        write(out, message);
+        List<ByteBuffer> parts = new ArrayList<>();
+        parts.add(out.view());
+        RecordWriter head = new RecordWriter(0);
+        for (MessageCopy each : copies(message)) {
+            head.reset();
+            ReplicaRecordCodec.writeHead(head, new ReplicaRecord.Backfilled(each));
+            addRecord(parts, head.view(), each.message());
+        }
+        return parts;
+    }
+
+    private static List<MessageCopy> copies(ReplicaMessage message) {
+        if (message instanceof ReplicaMessage.Backfill backfill) {
+            return backfill.copies();
+        }
+        return message instanceof ReplicaMessage.Brought brought ? brought.copies() : List.of();
+    }
+
+    /**
+     * Adds a record and its length to the parts of a frame. The body of its message becomes the last part.
+     *
+     * @param head from {@link ReplicaRecordCodec#writeHead}; it is copied
+     * @return the length of the record
+     */
+    public static int addRecord(List<ByteBuffer> parts, ByteBuffer head, @Nullable Message message) {
+        int headBytes = head.remaining() + (message == null ? 0 : message.header().length);
+        int size = headBytes + (message == null ? 0 : message.body().length);
+        RecordWriter start = new RecordWriter(VARINT_BYTES_MAX + headBytes);
+        start.putVar(size);
+        start.putBuffer(head);
+        if (message == null) {
+            parts.add(start.view());
+        } else {
+            start.putRaw(message.header(), 0, message.header().length);
+            parts.add(start.view());
+            parts.add(ByteBuffer.wrap(message.body()));
+        }
+        return size;
     }
 
     /** Writes a message of events up to its events: each follows as its length (varint) and its record. */
@@ -79,7 +128,7 @@ public final class ReplicaMessageCodec {
         } else if (message instanceof ReplicaMessage.Brought brought) {
             start(out, BROUGHT, brought.epoch(), brought.session());
             out.putRuns(brought.covered());
-            writeCopies(out, brought.copies());
+            out.putVar(brought.copies().size());
         } else if (message instanceof ReplicaMessage.Answer answer) {
             start(out, ANSWER, answer.epoch(), answer.session());
             out.putId(answer.received());
@@ -129,7 +178,7 @@ public final class ReplicaMessageCodec {
         } else if (message instanceof ReplicaMessage.Backfill backfill) {
             start(out, BACKFILL, backfill.epoch(), backfill.session());
             out.putVar(backfill.control());
-            writeCopies(out, backfill.copies());
+            out.putVar(backfill.copies().size());
         } else if (message instanceof ReplicaMessage.Drop drop) {
             start(out, DROP, drop.epoch(), drop.session());
             out.putVar(drop.control());
@@ -137,11 +186,6 @@ public final class ReplicaMessageCodec {
         } else if (message instanceof ReplicaMessage.Ended ended) {
             start(out, ENDED, ended.epoch(), ended.session());
         }
-    }
-
-    private static void writeCopies(RecordWriter out, List<MessageCopy> copies) {
-        out.putVar(copies.size());
-        copies.forEach(each -> ReplicaRecordCodec.writeCopy(out, each));
     }
 
     private static List<MessageCopy> readCopies(RecordReader in) {
@@ -155,7 +199,11 @@ public final class ReplicaMessageCodec {
 
     /** Reads one message. @throws CodecException when the bytes are not one */
     public static ReplicaMessage decode(byte[] bytes, int offset, int length) {
-        RecordReader in = new RecordReader(bytes, offset, length);
+        return decode(new RecordReader(bytes, offset, length));
+    }
+
+    /** Reads one message that takes all bytes of the reader. */
+    public static ReplicaMessage decode(RecordReader in) {
         int type = in.getByte();
         long epoch = in.getVar();
         SessionId session = new SessionId(in.getVar(), in.getVar(), in.getVar());

@@ -1,0 +1,129 @@
+package io.leveret.node.cluster.peer;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The message bodies that both ends of a link cache, so that a body which is routed to many queues is sent once. A
+ * {@link PeerFrame#BODY} frame selects the body of the frames that follow, and carries it unless the receiver has it. The
+ * sender decides what is evicted, oldest first.
+ *
+ * <p>Owned by the link's executor. Bound: in each direction {@code bytesMax} and one body.
+ */
+final class SharedBodies {
+    private static final int HEADER_BYTES = 1 + 2 * Long.BYTES;
+
+    private final long bytesMax;
+    private final BodyInterner interner;
+
+    private final Map<byte[], Long> sentIds = new IdentityHashMap<>();
+    private final ArrayDeque<byte[]> sent = new ArrayDeque<>();
+    private long sentBytes;
+    private long nextId;
+    private byte @Nullable [] lastSelected;
+    private boolean isUsed;
+
+    private final TreeMap<Long, byte[]> received = new TreeMap<>();
+    private byte @Nullable [] selected;
+
+    SharedBodies(long bytesMax, BodyInterner interner) {
+        this.bytesMax = bytesMax;
+        this.interner = interner;
+    }
+
+    /** Writes a BODY frame. */
+    @FunctionalInterface
+    interface FrameWriter {
+        void write(ByteBuffer... payload);
+    }
+
+    /** Selects the body for the next frames. @return the bytes of it that were sent, which take credit */
+    int select(PeerClass trafficClass, byte[] body, FrameWriter writer) {
+        isUsed = true;
+        if (body == lastSelected) {
+            return 0;
+        }
+        lastSelected = body;
+        Long id = sentIds.get(body);
+        if (id != null) {
+            writer.write(header(trafficClass, id));
+            return 0;
+        }
+        interner.add(body);
+        sentIds.put(body, nextId++);
+        sent.add(body);
+        sentBytes += body.length;
+        // A large body must survive the small ones that are sent between its frames.
+        while (sentBytes - Math.max(sent.element().length, body.length) > bytesMax) {
+            byte[] oldest = sent.remove();
+            sentIds.remove(oldest);
+            sentBytes -= oldest.length;
+        }
+        writer.write(header(trafficClass, nextId - 1), ByteBuffer.wrap(body));
+        return body.length;
+    }
+
+    /** Empties both caches if no body was selected since the last call. @return whether bodies are still cached */
+    boolean expire(FrameWriter writer) {
+        if (isUsed) {
+            isUsed = false;
+            return true;
+        }
+        clearSent();
+        writer.write(header(PeerClass.LIVE, nextId));
+        return false;
+    }
+
+    private ByteBuffer header(PeerClass trafficClass, long id) {
+        return ByteBuffer.allocate(HEADER_BYTES)
+                .put((byte) trafficClass.ordinal())
+                .putLong(nextId - sent.size())
+                .putLong(id)
+                .flip();
+    }
+
+    /** Takes a BODY frame, and returns the credit for its body at once. @return false if the frame is malformed */
+    boolean onBody(ByteBuffer payload, PeerLink link) {
+        if (payload.remaining() < HEADER_BYTES) {
+            return false;
+        }
+        int index = payload.get() & 0xff;
+        if (index >= PeerClass.COUNT) {
+            return false;
+        }
+        received.headMap(payload.getLong()).clear();
+        long id = payload.getLong();
+        if (payload.hasRemaining()) {
+            received.put(id, interner.intern(payload));
+            link.release(PeerClass.values()[index], payload.remaining());
+        }
+        selected = received.get(id);
+        return true;
+    }
+
+    /** The body that the peer has selected. @throws IllegalArgumentException if there is none */
+    byte[] selected() {
+        if (selected == null) {
+            throw new IllegalArgumentException("no shared body is selected");
+        }
+        return selected;
+    }
+
+    /** The link has ended. */
+    void clear() {
+        clearSent();
+        received.clear();
+        selected = null;
+    }
+
+    private void clearSent() {
+        sentIds.clear();
+        sent.clear();
+        sentBytes = 0;
+        lastSelected = null;
+    }
+}

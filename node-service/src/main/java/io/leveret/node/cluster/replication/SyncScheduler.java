@@ -1,0 +1,109 @@
+package io.leveret.node.cluster.replication;
+
+import io.leveret.node.cluster.peer.PeerClass;
+import io.leveret.node.cluster.peer.PeerLink;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Schedules the disk reads for backfills and merges of all queues on this node. A read needs a {@link Permit}, which it
+ * gets only while its link has credit to spare. The replica that lacks the fewest messages goes first, so queues come into
+ * sync one after the other, and a long backlog does not delay short ones.
+ *
+ * <p>Any thread. Bound: {@link #READS_MAX} reads of {@link #BYTES_MAX} together, or a single larger message.
+ */
+final class SyncScheduler {
+    /** The priority of a merge. It goes first, and ignores alarms, because its messages exist nowhere else. */
+    static final long MERGE = -1;
+
+    static final int READS_MAX = 8;
+    static final long BYTES_MAX = 4 << 20;
+
+    private static final Comparator<Permit> ORDER =
+            Comparator.<Permit>comparingLong(each -> each.request.missing()).thenComparingLong(each -> each.sequence);
+
+    /** @param missing how many messages the receiver lacks, or {@link #MERGE} */
+    record Request(PeerLink link, long missing, long bytes) {}
+
+    /** The memory for one read, until its messages are in the link's outbox. */
+    final class Permit {
+        private final Request request;
+        private final Consumer<Permit> onGranted;
+        private final long sequence = nextSequence++;
+
+        private Permit(Request request, Consumer<Permit> onGranted) {
+            this.request = request;
+            this.onGranted = onGranted;
+        }
+
+        long bytes() {
+            return request.bytes();
+        }
+
+        /** Called once. */
+        void release() {
+            synchronized (SyncScheduler.this) {
+                reads--;
+                bytes -= bytes();
+                dispatch();
+            }
+        }
+    }
+
+    private final Map<PeerLink, PriorityQueue<Permit>> waiting = new HashMap<>();
+    private long nextSequence;
+    private int reads;
+    private long bytes;
+    private boolean isBackfillPaused;
+
+    /** @param onGranted runs on any thread while the scheduler is locked, so it may only hand the permit over */
+    synchronized void submit(Request request, Consumer<Permit> onGranted) {
+        waiting.computeIfAbsent(request.link(), link -> new PriorityQueue<>(ORDER))
+                .add(new Permit(request, onGranted));
+        dispatch();
+    }
+
+    /** A memory or disk alarm began or ended. */
+    synchronized void pauseBackfill(boolean isPaused) {
+        isBackfillPaused = isPaused;
+        dispatch();
+    }
+
+    /** Grants what fits. Call it when a link has credit again, or has ended. */
+    synchronized void dispatch() {
+        for (PriorityQueue<Permit> queue = next(); queue != null; queue = next()) {
+            Permit first = queue.element();
+            if (reads > 0 && (reads >= READS_MAX || bytes + first.bytes() > BYTES_MAX)) {
+                return;
+            }
+            queue.remove();
+            if (queue.isEmpty()) {
+                waiting.remove(first.request.link());
+            }
+            reads++;
+            bytes += first.bytes();
+            first.onGranted.accept(first);
+        }
+    }
+
+    private @Nullable PriorityQueue<Permit> next() {
+        PriorityQueue<Permit> best = null;
+        for (PriorityQueue<Permit> each : waiting.values()) {
+            if (isReady(each.element().request)
+                    && (best == null || ORDER.compare(each.element(), best.element()) < 0)) {
+                best = each;
+            }
+        }
+        return best;
+    }
+
+    /** Requests on a closed link are granted, too, so that their owners find that the session is over. */
+    private boolean isReady(Request request) {
+        return !request.link().isOpen()
+                || (request.link().isWritable(PeerClass.BACKFILL) && (!isBackfillPaused || request.missing() == MERGE));
+    }
+}

@@ -1,0 +1,163 @@
+package io.leveret.node.cluster.origin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.queue.QueueCounts;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.peer.LinkProbe;
+import io.leveret.node.cluster.peer.PeerClass;
+import io.leveret.node.cluster.peer.PeerLink;
+import io.leveret.node.runtime.HeapShare;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Many queues send more to one mirror node than a link may buffer. */
+@Timeout(180)
+class BackPressureClusterTest {
+    private static final int BODY_BYTES = 1 << 20;
+    private static final long WINDOW_BYTES = HeapShare.REPLICATION_WINDOW.bytes();
+    private static final List<String> QUEUES =
+            IntStream.range(0, 40).mapToObj(i -> "q" + i).toList();
+
+    private ClusterFixture cluster;
+
+    @BeforeEach
+    void declareQueues(@TempDir Path directory) throws IOException {
+        cluster = new ClusterFixture(directory, "a", "b", "c");
+        cluster.policy(".*", Map.of("ha-mode", "all", "ha-sync-mode", "automatic"));
+        QUEUES.forEach(each -> cluster.declare(each, "a", "b"));
+        QUEUES.forEach(each -> cluster.awaitHeld(0, each, "a", "b"));
+    }
+
+    @AfterEach
+    void stopCluster() {
+        cluster.close();
+    }
+
+    private static Message message(char letter) {
+        return ClusterFixture.message(String.valueOf(letter).repeat(BODY_BYTES), true);
+    }
+
+    private List<TestPublisher> fanOut(String node, Message... messages) {
+        List<TestPublisher> publishers = QUEUES.stream()
+                .map(each -> cluster.node(node).publisher(each, 0))
+                .toList();
+        for (Message message : messages) {
+            cluster.node(node).loop(0).execute(() -> publishers.forEach(each -> each.publishOne(message)));
+        }
+        return publishers;
+    }
+
+    private long heldBytes(String node) {
+        return QUEUES.stream().mapToLong(each -> cluster.held(node, each)).sum() * BODY_BYTES;
+    }
+
+    private static void awaitConfirms(List<TestPublisher> publishers, int count) {
+        await().untilAsserted(() -> assertThat(publishers).allMatch(each -> each.confirmed.size() == count));
+    }
+
+    @Test
+    void leadersWaitForTheDiskOfTheirMirrors() {
+        cluster.declare("unmirrored", "a");
+        cluster.node("b").diskHangs(true);
+        List<TestPublisher> publishers = fanOut("a", message('x'), message('y'));
+        await().until(() -> heldBytes("b") > WINDOW_BYTES / 4);
+        CompletableFuture<QueueCounts> counts =
+                cluster.node("a").queue("q39").counts().toCompletableFuture();
+
+        TestPublisher bystander = cluster.node("a").publisher("unmirrored", 1);
+        bystander.publish(100, "m", true);
+        awaitConfirms(List.of(bystander), 100);
+        assertThat(heldBytes("a")).isLessThanOrEqualTo(WINDOW_BYTES);
+
+        cluster.node("b").diskHangs(false);
+        awaitConfirms(publishers, 2);
+        assertThat(counts.join().ready()).as("a count follows the publishes").isEqualTo(2);
+    }
+
+    @Test
+    void waitingPublishesReachTheNextLeaderInOrder() {
+        cluster.enable(Feature.SHARED_BODIES);
+        cluster.node("b").diskHangs(true);
+        List<TestPublisher> publishers =
+                fanOut("c", message('x').shared(), message('y').shared());
+        await().until(() -> heldBytes("b") > WINDOW_BYTES / 4);
+
+        cluster.kill("a");
+        cluster.node("b").diskHangs(false);
+
+        awaitConfirms(publishers, 2);
+        assertThat(heldBytes("b")).isEqualTo(2L * QUEUES.size() * BODY_BYTES);
+        TestSubscriber consumer = cluster.node("b").subscriber("q39", 0).start(10);
+        await().until(() -> consumer.deliveries.size() == 2);
+        assertThat(consumer.bodies()).containsExactly("x".repeat(BODY_BYTES), "y".repeat(BODY_BYTES));
+    }
+
+    @Test
+    void aSharedBodyCrossesEachLinkOnce() {
+        cluster.enable(Feature.SHARED_BODIES);
+        List<PeerLink> links = List.of(cluster.link("a", "c"), cluster.link("b", "a"));
+
+        awaitConfirms(fanOut("c", message('x').shared()), 1);
+
+        // A pause of the machine may let the cache expire.
+        assertThat(links)
+                .allSatisfy(each ->
+                        assertThat(LinkProbe.receivedBytes(each)).isBetween((long) BODY_BYTES, 5L * BODY_BYTES));
+        assertThat(heldBytes("b")).isEqualTo((long) QUEUES.size() * BODY_BYTES);
+    }
+
+    @Test
+    void bodiesAreCopiedUntilTheFeatureFlagIsEnabled() {
+        awaitConfirms(fanOut("c", message('x').shared()), 1);
+
+        for (PeerLink each : List.of(cluster.link("a", "c"), cluster.link("b", "a"))) {
+            assertThat(LinkProbe.receivedBytes(each)).isGreaterThan((long) QUEUES.size() * BODY_BYTES);
+        }
+    }
+
+    @Test
+    void aReturningMirrorIsBackfilledAFewQueuesAtATime() throws IOException {
+        cluster.kill("b");
+        awaitConfirms(fanOut("a", message('w'), message('x'), message('y'), message('z')), 4);
+        cluster.node("a").replicas.pauseBackfill(true);
+        cluster.start("b");
+        PeerLink link = cluster.link("a", "b");
+        await().until(() -> QUEUES.stream().allMatch(this::isSynchronising));
+
+        cluster.node("b").freeze();
+        cluster.node("a").replicas.pauseBackfill(false);
+        await().until(() -> !link.isWritable(PeerClass.BACKFILL));
+        TestPublisher bystander = cluster.node("a").publisher("q0", 1);
+        bystander.publish(100, "m", true);
+        awaitConfirms(List.of(bystander), 100);
+        assertThat(LinkProbe.waitingBytes(link)).isLessThan(6L * BODY_BYTES);
+
+        cluster.node("b").thaw();
+        QUEUES.forEach(each -> cluster.awaitInSync(each, "a", "b"));
+        assertThat(link.isOpen()).isTrue();
+    }
+
+    private boolean isSynchronising(String queue) {
+        return cluster
+                .node("a")
+                .replicas
+                .status(cluster.placement(queue).queue())
+                .toCompletableFuture()
+                .join()
+                .mirrors()
+                .stream()
+                .anyMatch(each -> each.missing() > 0);
+    }
+}
