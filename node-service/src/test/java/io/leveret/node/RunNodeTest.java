@@ -77,6 +77,8 @@ class RunNodeTest {
                 .contains("G1HeapRegionSize=4m");
         assertThat(run("run-node", java, Map.of("LEVERET_ROLE", "witness")).out())
                 .doesNotContain("G1HeapRegionSize");
+        assertThat(run("run-node", java, Map.of("JAVA_TOOL_OPTIONS", "-Xmx64m")).out())
+                .doesNotContain("G1HeapRegionSize");
     }
 
     @ParameterizedTest
@@ -138,6 +140,36 @@ class RunNodeTest {
         Result result = run(script, real, Map.of(variable, "-Xmx64m -XX:+Use" + collector + "GC"));
         assertThat(result.status()).as(result.toString()).isZero();
         assertThat(result.out()).containsPattern("Using (The )?" + collector);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "run-node, JAVA_TOOL_OPTIONS, , , 48, 2304",
+        "run-node, JAVA_TOOL_OPTIONS, -Xms128m -Xmx128m, , 128, 128",
+        "run-node, JAVA_TOOL_OPTIONS, -Xmx8g, , 48, 8192",
+        "run-node, JAVA_TOOL_OPTIONS, -Xms128m, , 128, 2304",
+        "run-node, JAVA_TOOL_OPTIONS, -Xms128m -Xmx1g, -Xmx256m, 128, 256",
+        "run-node, JAVA_TOOL_OPTIONS, -Xms1g -Xmx1g, -Xmx256m, 48, 256",
+        "run-node, JDK_JAVA_OPTIONS, -XX:MaxHeapSize=512m, , 48, 512",
+        "run-node, JDK_JAVA_OPTIONS, -XX:MaxRAM=2g -XX:MaxRAMPercentage=50 -XX:InitialRAMPercentage=6.25, , 128, 1024",
+        "run-node, _JAVA_OPTIONS, -Xms128m -Xmx1g, , 128, 1024",
+        "run-admin, JAVA_TOOL_OPTIONS, , , 48, 512",
+        "run-admin, JAVA_TOOL_OPTIONS, -Xms128m -Xmx1g, , 128, 1024",
+        "run-admin, JAVA_TOOL_OPTIONS, -Xms614400k, , 600, 600",
+        "run-admin, JAVA_TOOL_OPTIONS, -Xms1g -Xmx1g, -Xmx256m, 48, 256",
+        "leveretctl, JAVA_TOOL_OPTIONS, -Xms2g -Xmx2g, , 16, 2048"
+    })
+    void heapOptionsInTheVariablesOfJavaApply(
+            String script, String variable, String value, String own, long initialMebibytes, long maxMebibytes)
+            throws IOException, InterruptedException {
+        String flags = "exec '%s/bin/java' -XX:+PrintFlagsFinal $(echo \"$@\" | sed 's/ -jar .*//; s/ -cp .*//') -version";
+        Path real = java(Runtime.version().toString(), flags.formatted(System.getProperty("java.home")));
+        Result result = run(
+                script, real, Map.of(variable, value == null ? "" : value, "LEVERET_JAVA_OPTS", own == null ? "" : own));
+        assertThat(result.status()).as(result.toString()).isZero();
+        assertThat(result.out().lines().filter(line -> line.matches(".* (Initial|Max)HeapSize .*")))
+                .map(line -> Long.parseLong(line.strip().split(" +", -1)[3]) >> 20)
+                .containsExactly(initialMebibytes, maxMebibytes);
     }
 
     @ParameterizedTest
