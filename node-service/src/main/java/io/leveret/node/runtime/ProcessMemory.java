@@ -19,7 +19,6 @@ final class ProcessMemory implements MemoryReadings {
     private static final double HEAP_FULL = 0.8;
 
     private static final Path STATUS = Path.of("/proc/self/status");
-    private static final String RESIDENT = "VmRSS:";
 
     private final List<MemoryPoolMXBean> heapPools = ManagementFactory.getMemoryPoolMXBeans().stream()
             .filter(pool -> pool.getType() == MemoryType.HEAP)
@@ -33,6 +32,9 @@ final class ProcessMemory implements MemoryReadings {
             .filter(pool -> pool.getName().matches(".*(Old|Tenured).*"))
             .findFirst()
             .orElse(null);
+
+    /** Set if the collector has no generations, like ZGC before Java 23 and Shenandoah. */
+    private final @Nullable MemoryPoolMXBean wholeHeap = heapPools.size() == 1 ? heapPools.get(0) : null;
 
     /** The virtual machine supports both versions of control groups. */
     @Override
@@ -55,11 +57,18 @@ final class ProcessMemory implements MemoryReadings {
         for (MemoryPoolMXBean pool : heapPools) {
             MemoryUsage usage = pool.getUsage();
             if (usage != null) {
-                idle += usage.getCommitted() - (pool.getName().contains("Eden") ? 0 : usage.getUsed());
+                idle += usage.getCommitted() - survivedBytes(pool, usage);
             }
         }
         // Committed memory that was never used is not resident, so the difference can be too low.
         return Math.max(oldBytes() + besideTheHeapBytes(), residentBytes() - idle);
+    }
+
+    private long survivedBytes(MemoryPoolMXBean pool, MemoryUsage usage) {
+        if (pool.equals(wholeHeap)) {
+            return oldBytes();
+        }
+        return pool.getName().contains("Eden") || pool.getName().contains("Young") ? 0 : usage.getUsed();
     }
 
     /** Classes, compiled code and direct buffers. */
@@ -72,14 +81,22 @@ final class ProcessMemory implements MemoryReadings {
 
     @Override
     public long oldBytes() {
-        MemoryUsage usage = old == null ? null : old.getUsage();
+        MemoryUsage usage = oldUsage();
         return usage == null ? 0 : usage.getUsed();
     }
 
     @Override
     public boolean isHeapFull() {
-        MemoryUsage usage = old == null ? null : old.getUsage();
+        MemoryUsage usage = oldUsage();
         return usage != null && usage.getMax() > 0 && usage.getUsed() > HEAP_FULL * usage.getMax();
+    }
+
+    /** Without generations, the old objects are those that the last collection left. */
+    private @Nullable MemoryUsage oldUsage() {
+        if (wholeHeap != null) {
+            return wholeHeap.getCollectionUsage();
+        }
+        return old == null ? null : old.getUsage();
     }
 
     @Override
@@ -88,17 +105,21 @@ final class ProcessMemory implements MemoryReadings {
     }
 
     private static long residentBytes() {
+        long heapBytes = Runtime.getRuntime().totalMemory();
         try {
             String status = Files.readString(STATUS, StandardCharsets.ISO_8859_1);
-            int at = status.indexOf(RESIDENT);
-            if (at >= 0) {
-                return Long.parseLong(status.substring(at + RESIDENT.length(), status.indexOf("kB", at))
-                                .strip())
-                        * 1024;
-            }
+            long resident = statusBytes(status, "VmRSS:");
+            // The heap of ZGC is shared memory. Without generations it is mapped three times, and Linux counts each mapping.
+            long overcounted = Math.max(0, statusBytes(status, "RssShmem:") - heapBytes);
+            return resident > 0 ? resident - overcounted : heapBytes;
         } catch (IOException | NumberFormatException e) {
-            // Other systems than Linux have no such file, so the size of the heap is used.
+            return heapBytes; // other systems than Linux have no such file
         }
-        return Runtime.getRuntime().totalMemory();
+    }
+
+    /** 0 if the field is missing. */
+    private static long statusBytes(String status, String field) {
+        int at = status.indexOf(field);
+        return at < 0 ? 0 : 1024 * Long.parseLong(status.substring(at + field.length(), status.indexOf("kB", at)).strip());
     }
 }
