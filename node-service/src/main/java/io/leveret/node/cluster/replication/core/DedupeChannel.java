@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  * arrays. Numbers nearly always come in ascending order, and leave at the low end.
  */
 final class DedupeChannel {
-    private static final int START = 8;
+    /** A wide fanout has a table for each pair of a channel and a queue, mostly with one entry. */
+    private static final int START = 1;
+
+    private static final int MIN_COMPACT_AT = 16;
 
     final ChannelKey key;
     /** Highest number ever accepted; 0: none. */
@@ -27,7 +30,7 @@ final class DedupeChannel {
     private int head;
     private int count;
     /** During a freeze, trimming searches all entries only when there are so many. That costs O(1) amortised. */
-    private int compactAt = 2 * START;
+    private int compactAt = MIN_COMPACT_AT;
 
     DedupeChannel(ChannelKey key) {
         this.key = key;
@@ -92,7 +95,7 @@ final class DedupeChannel {
         }
         if (frozenEpoch > 0 && count >= compactAt) {
             compact(floor, frozenEpoch);
-            compactAt = 2 * Math.max(count, START);
+            compactAt = Math.max(2 * count, MIN_COMPACT_AT);
         }
     }
 

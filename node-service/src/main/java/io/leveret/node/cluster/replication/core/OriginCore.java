@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * caller.
  */
 public final class OriginCore {
-    private static final int START = 8;
+    private static final int START = 1;
     /** About a century. */
     private static final long NO_DEADLINE = Long.MAX_VALUE / 3;
     /** How long a closed channel tries to tell the leader so: a minute. */
