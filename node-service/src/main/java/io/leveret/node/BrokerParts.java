@@ -18,6 +18,7 @@ import io.leveret.node.broker.vhost.VhostServices;
 import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.clients.BrokerServices;
 import io.leveret.node.clients.ClientServer;
+import io.leveret.node.clients.MemoryHolderLog;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.origin.ClusterQueueDirectory;
@@ -140,6 +141,8 @@ final class BrokerParts {
         clients.serve(new AmqpProtocol(listeners, pairs::answer));
         clients.shareHeapWith(this::definitionBytes);
         store.limits().shareHeapWith(clients::clientBytes);
+        queues.limitPublisherState(() -> HeapShare.publisherStateBeside(objectBytes(), HeapShare.heapBytes()));
+        MemoryHolderLog.start(pool, clients.connections(), loops.all().get(0));
         usage.listenTo(transport, loops.next(), clients.connections());
         clients.connections().forgetDeletedExchanges(store);
         SafetyLog.start(
@@ -170,8 +173,12 @@ final class BrokerParts {
         return base.store().limits().used(base.store().cluster());
     }
 
+    private long objectBytes() {
+        return definitionBytes() + clients.clientBytes();
+    }
+
     private long poolBytes() {
-        return HeapShare.messagesBeside(definitionBytes() + clients.clientBytes(), HeapShare.heapBytes());
+        return HeapShare.messagesBeside(objectBytes(), HeapShare.heapBytes());
     }
 
     /** It lies beside the metadata, because a node that leaves its cluster must lose both. */
@@ -193,7 +200,8 @@ final class BrokerParts {
                 base.config().limits().server().messageBytesMax(),
                 replies,
                 vhost -> clients.connections().blockedBy(vhost),
-                (vhost, exchange, copies) -> clients.connections().published(vhost, exchange, copies));
+                (vhost, exchange, copies) -> clients.connections().published(vhost, exchange, copies),
+                pool);
     }
 
     private LinkServices linkServices(CloseStack opened) {

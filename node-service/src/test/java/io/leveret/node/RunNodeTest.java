@@ -162,10 +162,13 @@ class RunNodeTest {
     void heapOptionsInTheVariablesOfJavaApply(
             String script, String variable, String value, String own, long initialMebibytes, long maxMebibytes)
             throws IOException, InterruptedException {
-        String flags = "exec '%s/bin/java' -XX:+PrintFlagsFinal $(echo \"$@\" | sed 's/ -jar .*//; s/ -cp .*//') -version";
+        String flags =
+                "exec '%s/bin/java' -XX:+PrintFlagsFinal $(echo \"$@\" | sed 's/ -jar .*//; s/ -cp .*//') -version";
         Path real = java(Runtime.version().toString(), flags.formatted(System.getProperty("java.home")));
         Result result = run(
-                script, real, Map.of(variable, value == null ? "" : value, "LEVERET_JAVA_OPTS", own == null ? "" : own));
+                script,
+                real,
+                Map.of(variable, value == null ? "" : value, "LEVERET_JAVA_OPTS", own == null ? "" : own));
         assertThat(result.status()).as(result.toString()).isZero();
         assertThat(result.out().lines().filter(line -> line.matches(".* (Initial|Max)HeapSize .*")))
                 .map(line -> Long.parseLong(line.strip().split(" +", -1)[3]) >> 20)

@@ -89,6 +89,8 @@ public final class ListingVerbs {
             "pid",
             "port",
             "protocol",
+            "publish_memory",
+            "publish_state",
             "recv_cnt",
             "recv_oct",
             "send_cnt",

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * backend suspends the channel, and later commands wait in its backlog. Used on the connection's event loop.
  *
  * <p>Bound: the connection stops reading at {@link #COMMANDS_MAX} or {@link #BYTES_MAX}. The commands of its last read
- * may exceed that.
+ * may exceed that. Waiting commands count in the connection's memory until the channel has caught up.
  */
 public final class ChannelCommands {
     private static final int COMMANDS_MAX = 1024;
@@ -24,6 +24,7 @@ public final class ChannelCommands {
     private final Class<? extends RuntimeException> protocolErrors;
     private final ArrayDeque<Object> backlog = new ArrayDeque<>();
     private int backlogBytes;
+    private long retainedBytes;
     private boolean isLong;
     private boolean isWaiting;
     private boolean isRunning;
@@ -53,14 +54,23 @@ public final class ChannelCommands {
         if (isHeldUp() || !backlog.isEmpty()) {
             backlog.add(command);
             backlogBytes += bytes;
+            retain(bytes);
             if (!isLong && (backlog.size() >= COMMANDS_MAX || backlogBytes >= BYTES_MAX)) {
                 isLong = true;
                 context.reading().backlog(true);
             }
         } else {
             run(command);
+            if (isWaiting && isOpen) {
+                retain(bytes);
+            }
         }
         drain();
+    }
+
+    private void retain(long bytes) {
+        retainedBytes += bytes;
+        context.window().memory().retain(bytes);
     }
 
     /** The running command goes on in these steps, before all commands that wait. */
@@ -152,6 +162,9 @@ public final class ChannelCommands {
     private void clear() {
         backlog.clear();
         backlogBytes = 0;
+        if (retainedBytes > 0) {
+            retain(-retainedBytes);
+        }
         if (isLong) {
             isLong = false;
             context.reading().backlog(false);

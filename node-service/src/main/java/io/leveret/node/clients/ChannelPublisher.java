@@ -5,6 +5,7 @@ import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.vhost.BrokerException;
+import io.leveret.node.broker.vhost.PublishMemory;
 import io.leveret.node.broker.vhost.PublishPath;
 import io.leveret.node.broker.vhost.Routed;
 import io.leveret.node.broker.vhost.StaleDefinitionsException;
@@ -30,12 +31,13 @@ public final class ChannelPublisher implements Publisher, PublishPath.Numbering 
     private static final int QUEUES_SWEPT_AT_MIN = 64;
     /** Memory of one range of message ids. */
     private static final int RUN_BYTES = 24;
+    /** Cheaper copies are charged to the window without a reservation, which would take a lock for each message. */
+    private static final int MAX_UNRESERVED_COPY_BYTES = PublishMemory.STEP_BYTES;
 
     private final ChannelContext channel;
     private final ConnectionContext context;
     private final ChannelCounters counters;
     private final DirectReplies replies;
-    private final long serial;
     private final PublishPath path;
     private final PublisherConfirms confirms;
     private final PublisherConfirms.Sink toClient;
@@ -48,14 +50,22 @@ public final class ChannelPublisher implements Publisher, PublishPath.Numbering 
     @Nullable
     private QueueHandle lastQueue;
 
+    /** Shared by the queues that are too many to be listed. */
+    private final CopyCounts unlistedCopies = new CopyCounts("");
+
     /** The counts of the last queue, so that a publish needs no look-up for them. */
-    private CopyCounts lastCopies = new CopyCounts("");
+    private CopyCounts lastCopies = unlistedCopies;
 
     /** The number of the publish that is being passed to its queues. */
     private long sending;
 
     /** Null until the channel is in transaction mode. */
     private @Nullable HeldPublishes transaction;
+
+    /** Set while a publish waits for the window, or for the reservation of its copies. */
+    private @Nullable CompletableFuture<Void> windowOpened;
+
+    private @Nullable CompletableFuture<Void> copiesReserved;
 
     private boolean isBatchEndPlanned;
     private boolean isHolding;
@@ -80,26 +90,15 @@ public final class ChannelPublisher implements Publisher, PublishPath.Numbering 
         void advance();
     }
 
-    /** @param serial identifies the channel to the queues */
     ChannelPublisher(
-            ChannelContext channel,
-            ConnectionContext context,
-            ChannelCounters counters,
-            DirectReplies replies,
-            long serial) {
+            ChannelContext channel, ConnectionContext context, ChannelCounters counters, DirectReplies replies) {
         this.channel = channel;
         this.context = context;
         this.counters = counters;
         this.replies = replies;
-        this.serial = serial;
         this.toClient = channel::confirm;
         this.path = context.vhost().path(WayIn.CLIENT, context.rights(), () -> context.tap(channel.number()), counters);
         this.confirms = new PublisherConfirms(context.window());
-    }
-
-    @Override
-    public long channelSerial() {
-        return serial;
     }
 
     @Override
@@ -126,9 +125,14 @@ public final class ChannelPublisher implements Publisher, PublishPath.Numbering 
         return path.isInBatch();
     }
 
-    /** Whether a publish waits for this node's routing lease. */
+    /** Whether a publish waits for this node's routing lease, or for memory. */
     public boolean isHolding() {
-        return isHolding;
+        return isHolding || windowOpened != null || copiesReserved != null;
+    }
+
+    /** See {@link PublishPath#isDestinationStalled}. */
+    public boolean isDestinationStalled(Message withoutBody) {
+        return path.isDestinationStalled(withoutBody);
     }
 
     boolean isConfirm() {
@@ -199,20 +203,64 @@ public final class ChannelPublisher implements Publisher, PublishPath.Numbering 
         return asked.thenCompose(stage -> stage);
     }
 
-    /** The second half of {@link #publish}. */
+    /** The second half of {@link #publish}. Suspends the channel while the publish does not fit. */
     public void take(Content content, Routed routed) {
         Routed addressed = content.isPlain() ? routed : routed.with(replies.withAddress(routed.message()));
         if (transaction != null) {
             transaction.publish(content, addressed);
+        } else if (mustWaitForWindow()) {
+            windowOpened = new CompletableFuture<>();
+            channel.await(windowOpened, nothing -> enqueueOrSuspend(content, addressed));
         } else {
-            enqueue(content, addressed);
+            enqueueOrSuspend(content, addressed);
         }
     }
 
+    /**
+     * A full window stops the decoding of frames, so this concerns commands that were decoded before. A channel with nothing in
+     * flight may publish, because no response of its own would resume it.
+     */
+    private boolean mustWaitForWindow() {
+        return context.reading().isWindowShut() && confirms.waiting() > 0;
+    }
+
+    private void enqueueOrSuspend(Content content, Routed routed) {
+        CompletionStage<Void> enqueued = enqueue(content, routed);
+        if (enqueued != null) {
+            channel.await(enqueued, nothing -> {});
+        }
+    }
+
+    /**
+     * Passes a publish to its queues as soon as there is memory for its copies.
+     *
+     * @return null if that is done. Otherwise the caller must not publish until the stage completes, on the event loop
+     */
+    @Nullable
+    CompletionStage<Void> enqueue(Content content, Routed routed) {
+        long copyCost = PublishMemory.copyCost(routed);
+        boolean needsReservation = copyCost > MAX_UNRESERVED_COPY_BYTES;
+        CompletableFuture<Void> reserved =
+                needsReservation ? context.window().memory().reserveCopies(copyCost) : null;
+        if (reserved == null) {
+            send(content, routed, needsReservation);
+            return null;
+        }
+        copiesReserved = reserved;
+        context.reading().awaitCopies(true);
+        return reserved.whenComplete((nothing, cancelled) -> context.executor().run(() -> {
+            copiesReserved = null;
+            context.reading().awaitCopies(false);
+            if (cancelled == null) {
+                send(content, routed, true);
+            }
+        }));
+    }
+
     /** Gives a publish its number and passes it to its queues. */
-    void enqueue(Content content, Routed routed) {
+    private void send(Content content, Routed routed, boolean isReserved) {
         Message message = routed.message();
-        long number = confirms.open(message.memoryBytes());
+        long number = confirms.open(context.window().add(routed, isReserved));
         if (routed.queues().isEmpty()) {
             returnOrDrop(content.isMandatory(), message, routed.replies().isEmpty());
         }
@@ -236,7 +284,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.Numbering 
 
     /** Settles messages for a transaction. The queue answers as it answers a publish. */
     void settle(QueueHandle queue, RunSet ids) {
-        long number = confirms.open(RUN_BYTES * ids.runCount());
+        long number = confirms.open(context.window().add(RUN_BYTES * ids.runCount()));
         remember(queue, "");
         queue.settle(this, number, ids);
         confirms.routed(number, 1);
@@ -284,6 +332,13 @@ public final class ChannelPublisher implements Publisher, PublishPath.Numbering 
         context.reading().answered();
     }
 
+    @Override
+    public void onQueueStalled() {
+        if (confirms.moveToStalled()) {
+            context.reading().answered();
+        }
+    }
+
     private void planBatchEnd() {
         if (!isBatchEndPlanned) {
             isBatchEndPlanned = true;
@@ -299,6 +354,11 @@ public final class ChannelPublisher implements Publisher, PublishPath.Numbering 
             if (transaction != null) {
                 transaction.advance();
             }
+            CompletableFuture<Void> opened = windowOpened;
+            if (opened != null && !mustWaitForWindow()) {
+                windowOpened = null;
+                opened.complete(null);
+            }
         }
     }
 
@@ -306,6 +366,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.Numbering 
     List<ChannelStatistics.Copies> copies() {
         List<ChannelStatistics.Copies> list = new ArrayList<>();
         queues.entrySet().stream()
+                .filter(each -> each.getValue() != unlistedCopies)
                 .limit(ChannelCounters.QUEUES_MAX)
                 .forEach(
                         each -> each.getValue().addTo(list, each.getKey().name().value()));
@@ -319,7 +380,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.Numbering 
             lastCopies = known;
             return;
         }
-        lastCopies = new CopyCounts(exchange);
+        lastCopies = queues.size() < 2 * ChannelCounters.QUEUES_MAX ? new CopyCounts(exchange) : unlistedCopies;
         queues.put(queue, lastCopies);
         if (queues.size() >= sweptAt) {
             queues.keySet().removeIf(each -> each != queue && each.isDeleted());
@@ -330,6 +391,10 @@ public final class ChannelPublisher implements Publisher, PublishPath.Numbering 
     /** The channel closes: its queues are told, and later answers confirm nothing. */
     void close() {
         isClosed = true;
+        windowOpened = null;
+        if (copiesReserved != null) {
+            copiesReserved.cancel(false);
+        }
         confirms.abandon();
         context.window().settle();
         context.reading().answered();

@@ -8,8 +8,10 @@ import io.leveret.node.broker.vhost.BrokerException;
 import io.leveret.node.broker.vhost.Routed;
 import io.leveret.node.clients.ChannelPublisher.Content;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,11 +40,15 @@ public final class ChannelTransaction implements ChannelPublisher.HeldPublishes,
     /** The number of the first publish of the running commit. */
     private long firstNumber;
 
+    /** The queues of the last held publish. Consecutive publishes to the same queues share the list. */
+    private List<QueueHandle> lastQueues = List.of();
+
+    private boolean isWaitingForCopies;
     private boolean isRefused;
     private @Nullable CompletableFuture<Void> committing;
 
     /** A publish that waits for the commit. */
-    private record Held(Content content, Routed routed) {}
+    private record Held(Content content, Routed routed, int bytes) {}
 
     private enum Phase {
         NONE,
@@ -90,12 +96,16 @@ public final class ChannelTransaction implements ChannelPublisher.HeldPublishes,
     @Override
     public void publish(Content content, Routed routed) {
         int bytes = content.message().memoryBytes();
+        if (!routed.queues().equals(lastQueues)) {
+            lastQueues = routed.queues();
+            bytes += Integer.BYTES * Math.max(0, lastQueues.size() - 1);
+        }
         String refusal = context.window().hold(bytes);
         if (refusal != null) {
             throw tooLarge(refusal);
         }
         heldBytes += bytes;
-        if (!held.publish(new Held(content, routed))) {
+        if (!held.publish(new Held(content, new Routed(routed.message(), lastQueues, routed.replies()), bytes))) {
             throw tooLarge();
         }
         context.reading().published();
@@ -146,6 +156,7 @@ public final class ChannelTransaction implements ChannelPublisher.HeldPublishes,
         held.rollback(consumers::restore);
         context.window().release(heldBytes);
         heldBytes = 0;
+        lastQueues = List.of();
         committing = null;
     }
 
@@ -158,12 +169,12 @@ public final class ChannelTransaction implements ChannelPublisher.HeldPublishes,
     @Override
     public void advance() {
         CompletableFuture<Void> done = committing;
-        if (done == null) {
+        if (done == null || isWaitingForCopies) {
             return;
         }
         if (phase == Phase.PUBLISHING) {
             publishHeld();
-            if (held.publishes() == 0 && publisher.unanswered() == 0) {
+            if (!isWaitingForCopies && held.publishes() == 0 && publisher.unanswered() == 0) {
                 isRefused |= !isRefused && !settleHeld();
                 phase = Phase.SETTLING;
             }
@@ -190,11 +201,26 @@ public final class ChannelTransaction implements ChannelPublisher.HeldPublishes,
             if (next == null) {
                 return;
             }
-            int bytes = next.content.message().memoryBytes();
-            heldBytes -= bytes;
-            context.window().release(bytes);
-            publisher.enqueue(next.content, context.vhost().current(next.routed));
+            CompletionStage<Void> enqueued =
+                    publisher.enqueue(next.content, context.vhost().current(next.routed));
+            if (enqueued != null) {
+                isWaitingForCopies = true;
+                // The publisher calls advance() at the end of that batch.
+                enqueued.thenRun(() -> {
+                    isWaitingForCopies = false;
+                    if (committing != null) {
+                        release(next);
+                    }
+                });
+                return;
+            }
+            release(next);
         }
+    }
+
+    private void release(Held published) {
+        heldBytes -= published.bytes;
+        context.window().release(published.bytes);
     }
 
     /**

@@ -30,7 +30,13 @@ public interface ClientProtocol {
         /** Tells the client of an unexpected error, and closes. */
         void broken();
 
-        /** The socket is closed. Called once. */
+        /**
+         * How long the connection may outlive its socket to process the frames that it left in the buffer; 0 if there are none. It
+         * gets them again when its {@link ReadingGate} resumes.
+         */
+        long drainNanos();
+
+        /** The socket is closed, and its bytes are processed or discarded. Called once. */
         void disconnected();
     }
 

@@ -282,7 +282,7 @@ public final class ConnectionRegistry {
         return alarm;
     }
 
-    /** A number for a connection or a channel, unique while the node runs. */
+    /** A number for a connection, unique while the node runs. */
     long nextSerial() {
         return serials.incrementAndGet();
     }

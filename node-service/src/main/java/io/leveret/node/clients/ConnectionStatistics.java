@@ -37,7 +37,29 @@ public record ConnectionStatistics(
         long receivedFrames,
         long sentBytes,
         long sentFrames,
-        long sendPendingBytes) {
+        long sendPendingBytes,
+        Publishing publishing) {
+    /**
+     * @param memoryBytes what the connection holds of the memory for messages in transit
+     * @param state why it holds or wants that memory
+     */
+    public record Publishing(long memoryBytes, String state) {
+        public static Publishing of(ReadingGate reading, IncomingBodies bodies) {
+            PublishWindow window = reading.window();
+            String state;
+            if (reading.isWaitingForMemory()) {
+                state = "waiting_for_memory";
+            } else if (bodies.isReceiving()) {
+                state = "receiving_body";
+            } else if (window.messages() > 0) {
+                state = window.memory().stalledBytes() > 0 ? "waiting_for_stalled_queue" : "waiting_for_queues";
+            } else {
+                state = window.memoryBytes() > 0 ? "holding" : "idle";
+            }
+            return new Publishing(window.memoryBytes(), state);
+        }
+    }
+
     /** The figures that the connection itself keeps. */
     public record Figures(
             long connectedAtMillis,
@@ -45,7 +67,8 @@ public record ConnectionStatistics(
             int channels,
             long receivedBytes,
             long receivedFrames,
-            long sentFrames) {}
+            long sentFrames,
+            Publishing publishing) {}
 
     /** What the client has said and agreed when it connected. */
     public record Agreed(
@@ -81,6 +104,7 @@ public record ConnectionStatistics(
                 figures.receivedFrames,
                 out.sentBytes(),
                 figures.sentFrames,
-                out.pendingBytes());
+                out.pendingBytes(),
+                figures.publishing);
     }
 }

@@ -1,49 +1,81 @@
 package io.leveret.node.clients;
 
-import io.leveret.node.runtime.Cancellable;
+import io.leveret.node.broker.vhost.PublishMemory;
 import io.leveret.node.runtime.MessagePool;
+import io.leveret.node.runtime.MessagePool.Use;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The message bodies that one connection is receiving. A body that is not small needs memory of the {@link MessagePool}, and
- * the connection is not read while it waits for that. Used on the connection's event loop.
+ * the connection is not read while it waits for that. A body for a stalled queue draws on {@link Use#STALLED}. Used on the
+ * connection's event loop.
  *
  * <p>A body cannot wait while another has its memory and is incomplete, because the frames of that one come over the same
- * socket. Only the first large one can, for the overdraft. Bodies up to {@link #USUAL_BODY_BYTES} are never refused while they have {@link #USUAL_BYTES_MAX} together.
+ * socket. Only the first large one can, for the overdraft. Bodies up to {@link #USUAL_BODY_BYTES} are never refused while they have
+ * {@link #USUAL_BYTES_MAX} together.
+ *
+ * <p>While others wait for memory, a client that has stopped sending loses its reservations. A slow client keeps them, as does one
+ * that the node is not reading, but they move to {@link Use#STALLED}.
  */
 public final class IncomingBodies {
     static final int USUAL_BODY_BYTES = 1 << 20;
     static final long USUAL_BYTES_MAX = 8L << 20;
-    static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+    static final int MAX_WAIT_SECONDS = 30;
 
-    private final PublishWindow window;
+    /** A client has stopped if it sends less than {@link #MIN_PROGRESS_BYTES} of its bodies in this time. */
+    static final int PROGRESS_TIMEOUT_SECONDS = 5;
+
+    /** One TLS record, which is the least progress that is visible on every transport. */
+    static final int MIN_PROGRESS_BYTES = 16 << 10;
+
+    /** An upload that takes this long is slow. */
+    static final int SLOW_UPLOAD_SECONDS = 2;
+
+    /** Time is counted in checks, so that a pause of the node does not count against a client. */
+    private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final MessagePool pool;
+    private final PublishMemory memory;
     private final SerialExecutor executor;
     private final ReadingGate reading;
     private final ArrayDeque<Claim> undecided = new ArrayDeque<>();
+    private final List<Claim> incomplete = new ArrayList<>();
     private @Nullable Claim waiting;
-    /** The granted claims that are not released. */
-    private int incomplete;
-
     private int largeIncomplete;
-
     private long usualBytes;
 
+    private boolean isCheckScheduled;
+    private long receivedBytes;
+    private int bufferedBytes;
+    private long bytesAtLastProgress;
+    private long stopsAtLastCheck;
+    private int secondsWithoutProgress;
+
     public IncomingBodies(PublishWindow window, SerialExecutor executor, ReadingGate reading) {
-        this.window = window;
+        this.pool = window.pool();
+        this.memory = window.memory();
         this.executor = executor;
         this.reading = reading;
     }
 
-    /** Is told once whether a body may be received; not after the reservation was released. */
+    /** Receives the decisions about one body, until its reservation is released. */
     public interface BodyListener {
+        /** Whether the message would be routed to a stalled queue now. */
+        boolean isDestinationStalled();
+
         /** There is memory for the whole body. */
         void bodyGranted();
 
         /** The node has no memory for the body at present. */
         void bodyRefused();
+
+        /** The client has stopped sending. The listener must release the reservation, and tell the client the reason. */
+        void onBodyTimedOut(String reason);
     }
 
     /** The memory for one body. */
@@ -52,6 +84,9 @@ public final class IncomingBodies {
         /** Reserves nothing. */
         Reservation NONE = () -> {};
 
+        /** Further bytes of the body have arrived. */
+        default void onReceived(int bytes) {}
+
         /** Called once. */
         void release();
     }
@@ -59,7 +94,7 @@ public final class IncomingBodies {
     /**
      * Reserves memory for a body whose header has arrived.
      *
-     * @param listener may hear of a grant before this returns
+     * @param listener may be notified of a grant before this returns
      * @return to be released when the body is complete, or will not be received
      */
     public Reservation reserve(int bytes, BodyListener listener) {
@@ -72,7 +107,17 @@ public final class IncomingBodies {
         Claim claim = new Claim(bytes, isUsual, listener);
         undecided.add(claim);
         decide();
+        scheduleCheck();
         return claim;
+    }
+
+    /** Reports the size of the incomplete frame after a read. A slow client may take longer for a frame than the timeout. */
+    public void onRead(int incompleteFrameBytes) {
+        bufferedBytes = incompleteFrameBytes;
+    }
+
+    boolean isReceiving() {
+        return !incomplete.isEmpty();
     }
 
     /** Decides claims in their order, until one must wait. */
@@ -83,13 +128,40 @@ public final class IncomingBodies {
         reading.awaitMemory(waiting != null);
     }
 
+    private void scheduleCheck() {
+        if (!isCheckScheduled && (waiting != null || !incomplete.isEmpty())) {
+            isCheckScheduled = true;
+            executor.schedule(this::check, CHECK_NANOS);
+        }
+    }
+
+    private void check() {
+        isCheckScheduled = false;
+        long progress = receivedBytes + bufferedBytes;
+        boolean wasReadThroughout = reading.isReading() && reading.stops() == stopsAtLastCheck;
+        stopsAtLastCheck = reading.stops();
+        if (!wasReadThroughout || progress - bytesAtLastProgress >= MIN_PROGRESS_BYTES) {
+            bytesAtLastProgress = progress;
+            secondsWithoutProgress = 0;
+        } else {
+            secondsWithoutProgress++;
+        }
+        List.copyOf(incomplete).forEach(Claim::checkProgress);
+        if (waiting != null) {
+            waiting.checkWait();
+        }
+        memory.settle();
+        scheduleCheck();
+    }
+
     private final class Claim implements Reservation {
-        private final MessagePool.Share share = window.share();
         private final int bytes;
         private final boolean isUsual;
         private final BodyListener listener;
-        private Cancellable timeout = () -> {};
-        private boolean isGranted;
+        private boolean isStalled;
+        /** Since the claim began to wait, or was granted. */
+        private int seconds;
+
         private boolean isReleased;
 
         Claim(int bytes, boolean isUsual, BodyListener listener) {
@@ -98,18 +170,22 @@ public final class IncomingBodies {
             this.listener = listener;
         }
 
+        private MessagePool.Share share() {
+            return memory.bodyShare(isStalled);
+        }
+
         void ask() {
-            if (incomplete == 0 || (!isUsual && largeIncomplete == 0 && !share.isOverdrawn())) {
-                if (share.claim(bytes, () -> executor.execute(this::grantedLater))) {
+            isStalled = listener.isDestinationStalled();
+            if (incomplete.isEmpty() || (!isUsual && largeIncomplete == 0 && !share().isOverdrawn())) {
+                if (share().claim(bytes, () -> executor.execute(this::grantedLater))) {
                     granted();
                 } else {
                     waiting = this;
-                    timeout = isUsual ? timeout : executor.schedule(this::giveUp, WAIT_NANOS_MAX);
                 }
             } else if (isUsual) {
-                share.take(bytes);
+                share().take(bytes);
                 granted();
-            } else if (share.takeOrRefuse(bytes, false)) {
+            } else if (share().takeOrRefuse(bytes, false)) {
                 granted();
             } else {
                 executor.execute(this::refused);
@@ -117,16 +193,20 @@ public final class IncomingBodies {
         }
 
         private void granted() {
-            window.receiving(bytes);
+            memory.onBodyReserved(bytes, isStalled);
             if (isReleased) {
-                window.received(bytes);
-                window.settle();
-            } else {
-                isGranted = true;
-                incomplete++;
-                largeIncomplete += isUsual ? 0 : 1;
-                listener.bodyGranted();
+                memory.releaseBody(bytes, isStalled);
+                memory.settle();
+                return;
             }
+            if (incomplete.isEmpty()) {
+                bytesAtLastProgress = receivedBytes;
+                secondsWithoutProgress = 0;
+            }
+            seconds = 0;
+            incomplete.add(this);
+            largeIncomplete += isUsual ? 0 : 1;
+            listener.bodyGranted();
         }
 
         private void grantedLater() {
@@ -135,15 +215,36 @@ public final class IncomingBodies {
         }
 
         private void endWait() {
-            timeout.cancel();
             waiting = null;
             decide();
         }
 
-        private void giveUp() {
-            if (share.withdraw()) {
+        void checkWait() {
+            if (isReleased) {
+                return;
+            }
+            if (++seconds >= MAX_WAIT_SECONDS && !isUsual) {
+                if (share().withdraw()) {
+                    endWait();
+                    refused();
+                }
+            } else if (listener.isDestinationStalled() != isStalled && share().withdraw()) {
+                undecided.addFirst(this);
                 endWait();
-                refused();
+            }
+        }
+
+        void checkProgress() {
+            seconds++;
+            if (isReleased || !(pool.hasWaiters(Use.PUBLISHES) || (isStalled && pool.hasWaiters(Use.STALLED)))) {
+                return;
+            }
+            if (secondsWithoutProgress >= PROGRESS_TIMEOUT_SECONDS) {
+                listener.onBodyTimedOut("timed out waiting for the rest of a message body of " + bytes
+                        + " bytes: less than " + MIN_PROGRESS_BYTES + " bytes arrived in " + secondsWithoutProgress
+                        + " s while other publishers waited for memory");
+            } else if (secondsWithoutProgress == 0 && seconds >= SLOW_UPLOAD_SECONDS && !isStalled) {
+                isStalled = memory.moveBodyToStalled(bytes);
             }
         }
 
@@ -154,15 +255,19 @@ public final class IncomingBodies {
         }
 
         @Override
+        public void onReceived(int more) {
+            receivedBytes += more;
+        }
+
+        @Override
         public void release() {
             isReleased = true;
             undecided.remove(this);
             usualBytes -= isUsual ? bytes : 0;
-            if (isGranted) {
-                incomplete--;
+            if (incomplete.remove(this)) {
                 largeIncomplete -= isUsual ? 0 : 1;
-                window.received(bytes);
-            } else if (waiting == this && share.withdraw()) {
+                memory.releaseBody(bytes, isStalled);
+            } else if (waiting == this && share().withdraw()) {
                 endWait();
             }
         }

@@ -29,7 +29,7 @@ public final class OpenChannel {
                 .channel(context.login().user(), context.vhost().name(), context.executor());
         counters = new ChannelCounters(registry.totals());
         consumers = new ChannelConsumers(channel, context, counters);
-        publisher = new ChannelPublisher(channel, context, counters, consumers.replies(), registry.nextSerial());
+        publisher = new ChannelPublisher(channel, context, counters, consumers.replies());
         transaction = new ChannelTransaction(channel, context, publisher, consumers);
         queues = new ChannelQueues(channel, context, publisher, isGone);
         registry.channelOpened();

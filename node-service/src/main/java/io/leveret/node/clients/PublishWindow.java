@@ -1,23 +1,25 @@
 package io.leveret.node.clients;
 
+import io.leveret.node.broker.vhost.PublishMemory;
+import io.leveret.node.broker.vhost.PublishMemory.Charge;
+import io.leveret.node.broker.vhost.Routed;
 import io.leveret.node.runtime.MessagePool;
+import io.leveret.node.runtime.SerialExecutor;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory that the publishes of one connection take in the {@link MessagePool}, from a body's header until all its queues
- * have answered. Used on the connection's event loop.
+ * Limits the unconfirmed publishes of one connection, and the size of its transactions. Used on the connection's event loop.
  *
- * <p>The connection stops reading its socket when the window is full, and reads again when the window is half empty, so
- * that it does not stop and start with every answer. While the publishers of the whole node exceed their part of the pool,
- * or the journal is congested, a window with a single publish counts as full. So no connection stops for ever, and each
- * exceeds the pool by one read at most.
+ * <p>The connection pauses when the window is full, and resumes when it is half empty, so that it does not stop and start with
+ * every response. While the publishers of the whole node exceed their part of the {@link MessagePool}, or the journal is congested,
+ * the window shrinks to {@link PublishMemory#STEP_BYTES} or a single publish. So no connection stops for ever.
  */
 public final class PublishWindow {
     /** About 8 MiB of messages of 1 KB: more than an event loop hands over and a group commit writes at a time. */
     public static final int MESSAGES_MAX = 8192;
 
-    /** A larger message is accepted alone. */
+    /** A message counts once for each of its queues. A larger publish is accepted alone. */
     static final long BYTES_MAX = 16L << 20;
 
     /**
@@ -26,83 +28,68 @@ public final class PublishWindow {
      */
     static final long HELD_BYTES_MAX = 64L << 20;
 
-    /** The pool is told in such steps, so that event loops do not contend for every message. */
-    static final long STEP_BYTES = 16 << 10;
-
     private final MessagePool pool;
     private final BooleanSupplier isCongested;
-    private final MessagePool.Share share;
+    private final SerialExecutor executor;
+    private final PublishMemory memory;
     private final MessagePool.Share transactions;
     private int messages;
-    private long bytes;
-    /** Also of incomplete bodies, and of the publishes of closed channels. */
-    private long inMemory;
-
-    private long inPool;
+    private long workBytes;
+    private boolean isLastDestinationStalled;
     private long held;
 
     /** @param isCongested true while the journal has more to write than the disk keeps up with */
-    public PublishWindow(MessagePool pool, BooleanSupplier isCongested) {
+    public PublishWindow(MessagePool pool, BooleanSupplier isCongested, SerialExecutor executor) {
         this.pool = pool;
         this.isCongested = isCongested;
-        this.share = pool.share(MessagePool.Use.PUBLISHES);
+        this.executor = executor;
+        this.memory = new PublishMemory(pool, executor);
         this.transactions = pool.share(MessagePool.Use.TRANSACTIONS);
     }
 
-    /** Where a body gets its memory. {@link #receiving} must follow. */
-    MessagePool.Share share() {
-        return share;
+    MessagePool pool() {
+        return pool;
     }
 
-    /** The share has taken memory for a body. */
-    void receiving(int bodyBytes) {
-        inMemory += bodyBytes;
-        inPool += bodyBytes;
+    SerialExecutor executor() {
+        return executor;
     }
 
-    /** The body is complete, or abandoned. Its memory stays taken until {@link #settle}, so that its publish gets it. */
-    void received(int bodyBytes) {
-        inMemory -= bodyBytes;
+    PublishMemory memory() {
+        return memory;
     }
 
     /** Brings the pool up to date. */
     public void settle() {
-        long more = inMemory - inPool;
-        if (more >= STEP_BYTES) {
-            inPool = inMemory;
-            share.take(more);
-        } else if (-more >= STEP_BYTES || (inMemory == 0 && more != 0)) {
-            inPool = inMemory;
-            share.release(-more);
-        }
+        memory.settle();
     }
 
-    void add(int messageBytes) {
+    /** @param isReserved see {@link PublishMemory#charge(int, Routed, boolean)} */
+    Charge add(Routed routed, boolean isReserved) {
+        isLastDestinationStalled = routed.isStalled();
+        return add(memory.charge(routed.message().memoryBytes(), routed, isReserved));
+    }
+
+    Charge add(int bytes) {
+        return add(memory.charge(bytes));
+    }
+
+    private Charge add(Charge charge) {
         messages++;
-        bytes += messageBytes;
-        inMemory += messageBytes;
-        settle();
+        workBytes += charge.workBytes();
+        return charge;
     }
 
-    /** A publish is answered. */
-    void remove(int messageBytes) {
-        abandon(1, messageBytes);
-        removeAbandoned(messageBytes);
+    /** One of several queues has responded to a publish. */
+    void removeCopy(Charge charge) {
+        workBytes -= charge.messageBytes();
+        charge.releaseCopy();
     }
 
-    /**
-     * The channel of these publishes has closed. They leave this window, but count for the node until they are
-     * answered.
-     */
-    void abandon(int count, long messageBytes) {
-        messages -= count;
-        bytes -= messageBytes;
-    }
-
-    /** A publish of a closed channel is answered. */
-    void removeAbandoned(int messageBytes) {
-        inMemory -= messageBytes;
-        settle();
+    /** Takes a publish out of the window. It counts for the node until its charge is released. */
+    void remove(Charge charge) {
+        messages--;
+        workBytes -= charge.workBytes();
     }
 
     /** Holds a message for a transaction. @return null, or the reason why the message cannot be held */
@@ -127,18 +114,29 @@ public final class PublishWindow {
     }
 
     boolean isFull() {
-        return messages >= MESSAGES_MAX || bytes >= BYTES_MAX || (messages > 0 && isOver());
+        return messages >= MESSAGES_MAX
+                || workBytes >= BYTES_MAX
+                || (messages > 0 && isThrottled(PublishMemory.STEP_BYTES));
     }
 
     boolean isHalfEmpty() {
-        return messages == 0 || (messages <= MESSAGES_MAX / 2 && bytes <= BYTES_MAX / 2 && !isOver());
+        return messages == 0
+                || (messages <= MESSAGES_MAX / 2
+                        && workBytes <= BYTES_MAX / 2
+                        && !isThrottled(PublishMemory.STEP_BYTES / 2));
     }
 
-    private boolean isOver() {
-        return pool.arePublishesOver() || isCongested.getAsBoolean();
+    private boolean isThrottled(int allowedBytes) {
+        return ((pool.arePublishesOver() || isCongested.getAsBoolean()) && memory.activeBytes() >= allowedBytes)
+                || (isLastDestinationStalled && memory.isStalledLimitReached());
     }
 
     int messages() {
         return messages;
+    }
+
+    /** All that the connection holds in the pool, including its transactions. */
+    long memoryBytes() {
+        return memory.bytes() + held;
     }
 }

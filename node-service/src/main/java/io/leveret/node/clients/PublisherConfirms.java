@@ -1,6 +1,10 @@
 package io.leveret.node.clients;
 
+import io.leveret.node.broker.vhost.PublishMemory.Charge;
 import java.util.Arrays;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the answers of queues into the publisher confirms of one channel. Pure.
@@ -26,14 +30,15 @@ final class PublisherConfirms {
 
     private final PublishWindow window;
     private int[] left = new int[CAPACITY_MIN];
-    private int[] bytes = new int[CAPACITY_MIN];
+    private @Nullable Charge[] charges = new Charge[CAPACITY_MIN];
     private byte[] flags = new byte[CAPACITY_MIN];
     /** The lowest number that is not answered, or is answered and not collected yet. */
     private long first = 1;
 
     private long next = 1;
     private int waiting;
-    private long waitingBytes;
+    /** Lower numbers were offered to the stalled part of the pool. */
+    private long nextUnstalled = 1;
 
     private boolean isAbandoned;
     private boolean isSelected;
@@ -64,18 +69,16 @@ final class PublisherConfirms {
         return next;
     }
 
-    /** Starts a publish. @return its number */
-    long open(int messageBytes) {
+    /** Starts a publish that was added to the window. @return its number */
+    long open(Charge charge) {
         if (next - first == left.length) {
             grow();
         }
         int slot = slot(next);
         left[slot] = OPEN;
-        bytes[slot] = messageBytes;
+        charges[slot] = charge;
         flags[slot] = 0;
         waiting++;
-        waitingBytes += messageBytes;
-        window.add(messageBytes);
         return next++;
     }
 
@@ -100,7 +103,32 @@ final class PublisherConfirms {
         left[slot]--;
         if (left[slot] == 0) {
             answeredAll(number, slot);
+        } else if (isAbandoned) {
+            charge(slot).releaseCopy();
+        } else {
+            window.removeCopy(charge(slot));
         }
+    }
+
+    /** Moves the memory of the waiting publishes out of the way of other publishers. @return false if none is new */
+    boolean moveToStalled() {
+        long from = Math.max(first, nextUnstalled);
+        nextUnstalled = next;
+        forEachWaiting(from, Charge::moveToStalled);
+        return from < next;
+    }
+
+    private void forEachWaiting(long from, Consumer<Charge> action) {
+        for (long number = from; number < next; number++) {
+            Charge charge = charges[slot(number)];
+            if (charge != null) {
+                action.accept(charge);
+            }
+        }
+    }
+
+    private Charge charge(int slot) {
+        return Objects.requireNonNull(charges[slot]);
     }
 
     /** Sends the confirms that are due. @return how many publishes they confirm */
@@ -130,9 +158,8 @@ final class PublisherConfirms {
      */
     void abandon() {
         isAbandoned = true;
-        window.abandon(waiting, waitingBytes);
+        forEachWaiting(first, window::remove);
         waiting = 0;
-        waitingBytes = 0;
     }
 
     private int collectInOrder(Sink sink) {
@@ -161,13 +188,14 @@ final class PublisherConfirms {
     }
 
     private void answeredAll(long number, int slot) {
+        Charge charge = charge(slot);
+        charges[slot] = null;
+        charge.release();
         if (isAbandoned) {
-            window.removeAbandoned(bytes[slot]);
             return;
         }
         waiting--;
-        waitingBytes -= bytes[slot];
-        window.remove(bytes[slot]);
+        window.remove(charge);
         if (number != first && isSelected && number > tagBase) {
             if (earlyCount == early.length) {
                 early = Arrays.copyOf(early, earlyCount * 2);
@@ -182,16 +210,16 @@ final class PublisherConfirms {
 
     private void grow() {
         int[] oldLeft = left;
-        int[] oldBytes = bytes;
+        @Nullable Charge[] oldCharges = charges;
         byte[] oldFlags = flags;
         int oldMask = oldLeft.length - 1;
         left = new int[oldLeft.length * 2];
-        bytes = new int[left.length];
+        charges = new Charge[left.length];
         flags = new byte[left.length];
         for (long number = first; number < next; number++) {
             int from = (int) number & oldMask;
             left[slot(number)] = oldLeft[from];
-            bytes[slot(number)] = oldBytes[from];
+            charges[slot(number)] = oldCharges[from];
             flags[slot(number)] = oldFlags[from];
         }
     }

@@ -23,7 +23,7 @@ public final class ReadPauses {
 
     /** The frames of a read of this size are handled. */
     public void afterRead(int bytes) {
-        if (reading.publishes() != publishes) {
+        if (bytes > 0 && reading.publishes() != publishes) {
             publishes = reading.publishes();
             if (coalescing.pausesAfter(clock.nanoTime(), publishes, bytes)) {
                 reading.pause(executor.schedule(reading::endPause, ReadCoalescing.PAUSE_NANOS));

@@ -9,18 +9,26 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>the {@link PublishWindow} is full, until it is half empty;
+ *   <li>a publish waits for memory for its copies;
  *   <li>an alarm blocks the connection;
  *   <li>a channel has too many commands waiting, until it has none;
  *   <li>a body waits for memory ({@link IncomingBodies});
  *   <li>the client leaves too much unread ({@link UnreadWatch}).
  * </ul>
  *
+ * In the first two cases the connection is {@linkplain #isPaused paused}: it also leaves the rest of its last read undecoded.
  * A connection that is closing is always read, because it waits for the client's close-ok.
  */
 public final class ReadingGate {
     private final Channel socket;
     private final PublishWindow window;
     private int longBacklogs;
+    private int publishesAwaitingCopies;
+    /** The socket is not read until these have run, or undecoded bytes would pile up. */
+    private int scheduledResumes;
+
+    private boolean isReplaying;
+    private long stops;
     private boolean isBodyWaiting;
     private boolean isUnread;
     private boolean isWindowShut;
@@ -69,8 +77,52 @@ public final class ReadingGate {
     void answered() {
         if (isWindowShut && window.isHalfEmpty()) {
             isWindowShut = false;
-            update();
+            scheduleResume();
         }
+    }
+
+    boolean isWindowShut() {
+        return isWindowShut;
+    }
+
+    /** A publish begins (true) or ends to wait for memory for its copies. */
+    void awaitCopies(boolean isWaiting) {
+        publishesAwaitingCopies += isWaiting ? 1 : -1;
+        if (isWaiting) {
+            update();
+        } else {
+            scheduleResume();
+        }
+    }
+
+    private void scheduleResume() {
+        scheduledResumes++;
+        window.executor().execute(() -> {
+            isReplaying = true;
+            readAgain();
+            isReplaying = false;
+            scheduledResumes--;
+            update();
+        });
+    }
+
+    /** Whether the connection must not decode further frames. It gets the remaining bytes again when the pause ends. */
+    public boolean isPaused() {
+        return !isClosing && (isWindowShut || publishesAwaitingCopies > 0);
+    }
+
+    /** Whether the connection is paused, or is about to get its remaining bytes. */
+    public boolean hasPausedInput() {
+        return isPaused() || (!isClosing && scheduledResumes > (isReplaying ? 1 : 0));
+    }
+
+    boolean isWaitingForMemory() {
+        return isBodyWaiting || publishesAwaitingCopies > 0;
+    }
+
+    /** How often reading has stopped. */
+    long stops() {
+        return stops;
     }
 
     public void backlog(boolean isLong) {
@@ -106,7 +158,7 @@ public final class ReadingGate {
 
     /** The connection gets the bytes again that it has left in the buffer. */
     public void readAgain() {
-        socket.pipeline().fireUserEventTriggered(SocketHandler.UNBLOCKED);
+        SocketHandler.replay(socket);
     }
 
     PublishWindow window() {
@@ -114,6 +166,9 @@ public final class ReadingGate {
     }
 
     public void closing() {
+        if (isPaused()) {
+            scheduleResume();
+        }
         isClosing = true;
         update();
     }
@@ -141,7 +196,15 @@ public final class ReadingGate {
     }
 
     private void update() {
-        isReading = isClosing || (!isWindowShut && !isBlocked && !isUnread && longBacklogs == 0 && !isBodyWaiting);
+        boolean wasReading = isReading;
+        isReading = isClosing
+                || (!isPaused()
+                        && scheduledResumes == 0
+                        && !isBlocked
+                        && !isUnread
+                        && longBacklogs == 0
+                        && !isBodyWaiting);
+        stops += wasReading && !isReading ? 1 : 0;
         socket.config().setAutoRead(isReading && pause == null);
     }
 }

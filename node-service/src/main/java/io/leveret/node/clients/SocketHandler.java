@@ -1,6 +1,7 @@
 package io.leveret.node.clients;
 
 import io.leveret.model.Causes;
+import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.ContainedExecutor;
 import io.leveret.node.runtime.DirectMemory;
 import io.leveret.node.runtime.EventLoops;
@@ -13,6 +14,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DecoderException;
+import io.netty.util.AttributeKey;
 import java.io.IOException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +30,8 @@ import org.slf4j.LoggerFactory;
 final class SocketHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(SocketHandler.class);
 
-    /** The event that asks for the bytes that arrived while an alarm blocked the connection. */
-    static final Object UNBLOCKED = new Object();
+    /** Not a pipeline event, because the pipeline is dismantled when the socket closes. */
+    private static final AttributeKey<Runnable> REPLAY = AttributeKey.valueOf(SocketHandler.class, "replay");
 
     private final Function<SerialExecutor, ClientProtocol.Connection> connections;
     private final EventLoops loops;
@@ -39,6 +41,11 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
 
     @Nullable
     private ByteBuf rest;
+
+    private @Nullable ContainedExecutor executor;
+
+    /** Set while the socket is closed, and the connection still processes what it has read. */
+    private @Nullable Cancellable drainTimeout;
 
     SocketHandler(
             Function<SerialExecutor, ClientProtocol.Connection> connections, EventLoops loops, FaultHandler faults) {
@@ -53,8 +60,28 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
             ctx.close(); // closed already
             return;
         }
-        connection = connections.apply(
-                new ContainedExecutor(loops.of(ctx.channel()), cause -> broken(ctx.channel(), cause)));
+        ContainedExecutor contained =
+                new ContainedExecutor(loops.of(ctx.channel()), cause -> broken(ctx.channel(), cause));
+        executor = contained;
+        ctx.channel().attr(REPLAY).set(() -> readRest(ctx));
+        connection = connections.apply(contained);
+    }
+
+    @SuppressWarnings("IllegalCatch") // as the pipeline does for a read
+    private void readRest(ChannelHandlerContext ctx) {
+        try {
+            channelRead(ctx, Unpooled.EMPTY_BUFFER);
+        } catch (RuntimeException | Error e) {
+            exceptionCaught(ctx, e);
+        }
+    }
+
+    /** Passes the bytes that the connection of this socket has left in the buffer to it again. */
+    static void replay(Channel socket) {
+        Runnable replay = socket.attr(REPLAY).get();
+        if (replay != null) {
+            replay.run();
+        }
     }
 
     @Override
@@ -76,17 +103,23 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
         } else {
             all.release();
         }
-    }
-
-    @Override
-    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event == UNBLOCKED) {
-            channelRead(ctx, Unpooled.EMPTY_BUFFER);
+        if (drainTimeout != null && (rest == null || open.drainNanos() == 0)) {
+            drainTimeout.cancel();
+            disconnect();
         }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
+        long drainNanos = connection == null || rest == null ? 0 : connection.drainNanos();
+        if (drainNanos > 0 && executor != null) {
+            drainTimeout = executor.schedule(this::disconnect, drainNanos);
+        } else {
+            disconnect();
+        }
+    }
+
+    private void disconnect() {
         ClientProtocol.Connection open = connection;
         connection = null;
         if (rest != null) {

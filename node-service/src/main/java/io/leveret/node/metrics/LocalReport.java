@@ -202,7 +202,9 @@ final class LocalReport {
                 connection.sentBytes(),
                 rates.counter(Window.Figures.DATA_RATES, id, "send_oct", connection.sentBytes()),
                 connection.sentFrames(),
-                connection.sendPendingBytes());
+                connection.sendPendingBytes(),
+                connection.publishing().memoryBytes(),
+                connection.publishing().state());
     }
 
     private static @Nullable String ofPeer(@Nullable TlsSession tls, Function<TlsSession.Peer, String> part) {

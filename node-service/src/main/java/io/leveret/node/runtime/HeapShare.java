@@ -11,6 +11,8 @@ public enum HeapShare {
     DEFINITIONS(1, 2),
     /** Connections, channels and consumers. */
     CLIENTS(1, 2),
+    /** The state for each pair of a publisher and a queue. It uses what {@link #OBJECTS} leave: see {@link #publisherStateBeside}. */
+    PUBLISHER_STATE(1, 8),
     /** The large policies or parameters of one kind, or the permissions of a vhost. */
     SETTINGS(1, 16),
     /**
@@ -70,6 +72,12 @@ public enum HeapShare {
         return Math.min(
                 MESSAGES.of(heapBytes),
                 OBJECTS_AND_MESSAGES.of(heapBytes) - Math.min(objectBytes, OBJECTS.of(heapBytes)));
+    }
+
+    /** The size of {@link #PUBLISHER_STATE} while definitions and clients take so much. It keeps at least an eighth. */
+    public static long publisherStateBeside(long objectBytes, long heapBytes) {
+        long most = PUBLISHER_STATE.of(heapBytes);
+        return Math.max(most / 8, Math.min(most, OBJECTS.of(heapBytes) - objectBytes));
     }
 
     /**

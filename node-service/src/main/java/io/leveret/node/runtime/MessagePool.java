@@ -40,6 +40,10 @@ public final class MessagePool {
     public enum Use {
         /** From clients, until their queues answer. They get less, because a leader takes them from every node. */
         PUBLISHES(4),
+        /** The copies of publishes to many queues. More of them would only delay the publishes of others. */
+        COPIES(8, 16L << 20),
+        /** Publishes that wait for an unresponsive queue or a slow client: see {@link #fitsIntoStalled}. */
+        STALLED(8, 32L << 20),
         TRANSACTIONS(2),
         BRIDGES(2),
         /** Moves, restores, and the replication links of passive vhosts. */
@@ -48,9 +52,15 @@ public final class MessagePool {
         REQUESTS(2);
 
         private final int part;
+        private final long maxBytes;
 
         Use(int part) {
+            this(part, Long.MAX_VALUE);
+        }
+
+        Use(int part, long maxBytes) {
             this.part = part;
+            this.maxBytes = maxBytes;
         }
     }
 
@@ -70,6 +80,8 @@ public final class MessagePool {
         /** Those with a {@link Holder}. */
         private int shares;
 
+        private int waiters;
+
         private @Nullable Share overdrawn;
     }
 
@@ -79,6 +91,7 @@ public final class MessagePool {
     private final Set<Share> waiting = new LinkedHashSet<>();
 
     private long total;
+    private long waitCount;
     private volatile boolean arePublishesOver;
 
     /** @param bytesMax may change; it is asked while the pool is locked */
@@ -103,7 +116,32 @@ public final class MessagePool {
     /** What all holders of this use may have now. */
     public synchronized long limit(Use use) {
         long size = bytesMax.getAsLong();
-        return Math.max(size / ASSURED_PART, (size - total + account(use).used) / use.part);
+        return Math.min(use.maxBytes, Math.max(size / ASSURED_PART, (size - total + account(use).used) / use.part));
+    }
+
+    public synchronized boolean isOver(Use use) {
+        return account(use).used > limit(use);
+    }
+
+    /**
+     * Whether bytes that another use holds may move to {@link Use#STALLED}. They are in memory already, so they may exceed the
+     * limit that applies to new claims, up to half of the pool.
+     */
+    public synchronized boolean fitsIntoStalled(long bytes) {
+        return bytes(Use.STALLED) + bytes <= bytesMax.getAsLong() / 2;
+    }
+
+    public synchronized boolean hasWaiters(Use use) {
+        return account(use).waiters > 0;
+    }
+
+    /** A number that identifies the longest current wait for one of these uses; 0 if nobody waits. */
+    public synchronized long oldestWait(Set<Use> uses) {
+        return waiting.stream()
+                .filter(each -> uses.contains(each.use))
+                .mapToLong(each -> each.waitNumber)
+                .findFirst()
+                .orElse(0);
     }
 
     /** What a share can expect to get while all are busy. */
@@ -120,6 +158,11 @@ public final class MessagePool {
         return total;
     }
 
+    public synchronized long bytes(Use use) {
+        Account account = account(use);
+        return account.used + (account.overdrawn == null ? 0 : account.overdrawn.overdraft);
+    }
+
     /** The part of one holder. */
     public final class Share implements AutoCloseable {
         private final Use use;
@@ -128,6 +171,7 @@ public final class MessagePool {
         private long own;
         private long overdraft;
         private long wanted;
+        private long waitNumber;
         private @Nullable Runnable whenGranted;
         private boolean isStarved;
         private boolean isClosed;
@@ -284,10 +328,13 @@ public final class MessagePool {
 
         /** @param bytes 0: it waits no more */
         private void want(long bytes) {
-            if (bytes > 0) {
+            if (bytes > 0 && wanted == 0) {
                 waiting.add(this);
-            } else if (wanted > 0) {
+                account.waiters++;
+                waitNumber = ++waitCount;
+            } else if (bytes == 0 && wanted > 0) {
                 waiting.remove(this);
+                account.waiters--;
             }
             wanted = bytes;
             if (isStarved != (bytes > 0 && own == 0 && !fits(bytes))) {

@@ -109,7 +109,8 @@ final class ProcessMemory implements MemoryReadings {
         try {
             String status = Files.readString(STATUS, StandardCharsets.ISO_8859_1);
             long resident = statusBytes(status, "VmRSS:");
-            // The heap of ZGC is shared memory. Without generations it is mapped three times, and Linux counts each mapping.
+            // The heap of ZGC is shared memory. Without generations it is mapped three times, and Linux counts each
+            // mapping.
             long overcounted = Math.max(0, statusBytes(status, "RssShmem:") - heapBytes);
             return resident > 0 ? resident - overcounted : heapBytes;
         } catch (IOException | NumberFormatException e) {
@@ -120,6 +121,10 @@ final class ProcessMemory implements MemoryReadings {
     /** 0 if the field is missing. */
     private static long statusBytes(String status, String field) {
         int at = status.indexOf(field);
-        return at < 0 ? 0 : 1024 * Long.parseLong(status.substring(at + field.length(), status.indexOf("kB", at)).strip());
+        return at < 0
+                ? 0
+                : 1024
+                        * Long.parseLong(status.substring(at + field.length(), status.indexOf("kB", at))
+                                .strip());
     }
 }

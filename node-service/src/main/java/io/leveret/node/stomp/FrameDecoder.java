@@ -66,6 +66,16 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
 
         /** The decoder ignores all further bytes. */
         void malformed(StompException fault);
+
+        /** Whether the next frame must stay in the buffer. */
+        default boolean isPaused() {
+            return false;
+        }
+
+        /** Whether a frame whose body has not arrived yet would go to a stalled queue. */
+        default boolean isDestinationStalled(Frame withoutBody) {
+            return false;
+        }
     }
 
     /** See {@link IncomingBodies#reserve}. */
@@ -82,10 +92,10 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
         this.limitName = limitName;
     }
 
-    /** Takes all bytes but those of an incomplete line. */
+    /** Takes all bytes but those of an incomplete line, or until the listener is paused. */
     void decode(ByteBuf in) {
         boolean isMore = true;
-        while (isMore && !isClosed && in.isReadable()) {
+        while (isMore && !isClosed && in.isReadable() && !listener.isPaused()) {
             try {
                 isMore = isInBody ? readBody(in) : readLine(in);
             } catch (StompException e) {
@@ -221,6 +231,7 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
         }
         in.readBytes(body, received, length);
         received += length;
+        reservation.onReceived(length);
         if (!isComplete) {
             return false;
         }
@@ -249,6 +260,16 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
             reservation = memory.reserve(reserved, this);
         }
         return room;
+    }
+
+    @Override
+    public boolean isDestinationStalled() {
+        return listener.isDestinationStalled(new Frame(command, headers, EMPTY, 0));
+    }
+
+    @Override
+    public void onBodyTimedOut(String reason) {
+        fail(StompException.ofCode("PRECONDITION_FAILED", reason));
     }
 
     @Override

@@ -109,6 +109,17 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
         commands.offer(greeting.read(frame), frame.memoryBytes());
     }
 
+    boolean isDestinationStalled(Frame withoutBody) {
+        try {
+            Frame frame = greeting.read(withoutBody);
+            return parts.publisher()
+                    .isDestinationStalled(
+                            MessageHeaders.toMessage(Destination.of(frame, config.topicExchange()), frame));
+        } catch (StompException reportedWhenComplete) {
+            return false;
+        }
+    }
+
     /** Runs the task after the frames that have arrived, unless one of them closes the connection. */
     void afterFrames(Runnable task) {
         commands.offer(

@@ -65,6 +65,7 @@ final class StompConnection
     private final SerialExecutor executor;
     private final PublishWindow window;
     private final ReadingGate reading;
+    private final IncomingBodies bodies;
     private final ReadPauses pauses;
     private final SendBuffer buffer;
     private final FrameOutput out;
@@ -114,7 +115,7 @@ final class StompConnection
         this.config = config;
         this.server = server;
         this.executor = executor;
-        window = new PublishWindow(server.services().memory(), server.services().isCongested());
+        window = new PublishWindow(server.services().memory(), server.services().isCongested(), executor);
         reading = new ReadingGate(socket, window);
         pauses = new ReadPauses(reading, executor, server.clock());
         buffer = new SendBuffer(
@@ -125,9 +126,10 @@ final class StompConnection
                 () -> giveUp("is not reading from its socket (send timeout)"));
         out = new FrameOutput(buffer, transport.framing());
         bodyBytesMax = Math.min(transport.bodyBytesMax(), server.limits().messageBytesMax());
+        bodies = new IncomingBodies(window, executor, reading);
         decoder = new FrameDecoder(
                 this,
-                new IncomingBodies(window, executor, reading)::reserve,
+                bodies::reserve,
                 bodyBytesMax,
                 bodyBytesMax == transport.bodyBytesMax() ? transport.limitName() : "max_message_size");
         connectedAtMillis = server.clock().currentTimeMillis();
@@ -185,6 +187,16 @@ final class StompConnection
         } else {
             early.add(frame);
         }
+    }
+
+    @Override
+    public boolean isPaused() {
+        return reading.isPaused();
+    }
+
+    @Override
+    public boolean isDestinationStalled(Frame withoutBody) {
+        return channel != null && channel.isDestinationStalled(withoutBody);
     }
 
     @Override
@@ -325,6 +337,11 @@ final class StompConnection
     }
 
     @Override
+    public long drainNanos() {
+        return reading.hasPausedInput() ? DRAINING_NANOS_MAX : 0;
+    }
+
+    @Override
     public void disconnected() {
         isDisconnected = true;
         out.discard();
@@ -436,7 +453,8 @@ final class StompConnection
                         state == State.RUNNING ? 1 : 0,
                         receivedBytes,
                         decoder.frames(),
-                        out.sentFrames()),
+                        out.sentFrames(),
+                        ConnectionStatistics.Publishing.of(reading, bodies)),
                 buffer);
     }
 

@@ -2,17 +2,20 @@ package io.leveret.node.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.node.broker.vhost.PublishMemory.Charge;
 import io.leveret.node.runtime.ManualExecutor;
 import io.leveret.node.runtime.MessagePool;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class IncomingBodiesTest {
     private static final int MIB = 1 << 20;
     private static final int HUGE = 50 * MIB;
-    private static final long WAIT_MILLIS = IncomingBodies.WAIT_NANOS_MAX / 1_000_000;
+    private static final long WAIT_MILLIS = IncomingBodies.MAX_WAIT_SECONDS * 1000L;
 
     private final ManualExecutor loop = new ManualExecutor();
     /** Publishes have 16 MiB of it. */
@@ -21,12 +24,26 @@ class IncomingBodiesTest {
     private final List<String> heard = new ArrayList<>();
 
     private final class Connection {
-        final PublishWindow window = new PublishWindow(pool, () -> false);
+        final PublishWindow window = new PublishWindow(pool, () -> false, loop);
         final ReadingGate reading = new ReadingGate(new EmbeddedChannel(), window);
         final IncomingBodies bodies = new IncomingBodies(window, loop, reading);
 
+        boolean isDestinationStalled;
+        IncomingBodies.Reservation last = IncomingBodies.Reservation.NONE;
+
         IncomingBodies.Reservation announce(String name, int bytes) {
             IncomingBodies.Reservation reservation = bodies.reserve(bytes, new IncomingBodies.BodyListener() {
+                @Override
+                public boolean isDestinationStalled() {
+                    return isDestinationStalled;
+                }
+
+                @Override
+                public void onBodyTimedOut(String reason) {
+                    heard.add(name + " timed out");
+                    last.release();
+                }
+
                 @Override
                 public void bodyGranted() {
                     heard.add(name + " granted");
@@ -38,6 +55,7 @@ class IncomingBodiesTest {
                 }
             });
             loop.runAll();
+            last = reservation;
             return reservation;
         }
 
@@ -66,13 +84,13 @@ class IncomingBodiesTest {
         second.announce("second", HUGE);
 
         body.release();
-        first.window.add(HUGE);
+        Charge publish = first.window.add(HUGE);
         loop.runAll();
 
         assertThat(heard).containsExactly("first granted");
         assertThat(second.reading.isReading()).isFalse();
 
-        first.window.remove(HUGE);
+        publish.release();
         loop.runAll();
 
         assertThat(heard).endsWith("second granted");
@@ -97,6 +115,76 @@ class IncomingBodiesTest {
         new Connection().announce("usual", MIB);
 
         assertThat(heard).containsExactly("stalled granted", "usual granted");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 1000})
+    void aClientThatStopsOrTricklesLosesItsMemoryOnlyWhenAnotherWaits(int bytesPerSecond) {
+        IncomingBodies.Reservation body = new Connection().announce("first", HUGE);
+        body.onReceived(200_000);
+        loop.advanceMillis(600_000);
+        assertThat(heard).containsExactly("first granted");
+
+        IncomingBodies.Reservation next = new Connection().announce("second", HUGE);
+        loop.advanceMillis(1000);
+        assertThat(heard).endsWith("first timed out", "second granted");
+
+        new Connection().announce("third", HUGE);
+        for (int second = 0; second < IncomingBodies.PROGRESS_TIMEOUT_SECONDS; second++) {
+            assertThat(heard).endsWith("second granted");
+            next.onReceived(bytesPerSecond);
+            loop.advanceMillis(1000);
+        }
+        assertThat(heard).endsWith("second timed out", "third granted");
+    }
+
+    @Test
+    void aSlowClientKeepsItsMemoryAndDelaysNobody() {
+        Connection slow = new Connection();
+        IncomingBodies.Reservation body = slow.announce("slow", 12 * MIB);
+        Connection fast = new Connection();
+        fast.announce("fast", 12 * MIB);
+        // Half a minute passes before its first frame is complete.
+        for (int second = 1; second <= 30; second++) {
+            slow.bodies.onRead(4_200 * second);
+            loop.advanceMillis(1000);
+        }
+        assertThat(heard).containsExactly("slow granted", "fast granted");
+
+        slow.abandon(body);
+        fast.abandon(fast.last);
+        assertThat(pool.bytes()).isZero();
+    }
+
+    @Test
+    void aClientThatIsNotReadKeepsItsMemory() {
+        Connection blocked = new Connection();
+        blocked.announce("blocked", HUGE);
+        blocked.reading.block();
+        new Connection().announce("waiting", HUGE);
+
+        loop.advanceMillis(WAIT_MILLIS - 1);
+
+        assertThat(heard).containsExactly("blocked granted");
+    }
+
+    @Test
+    void bodiesForAStalledQueueWaitApartUntilItRecovers() {
+        Connection first = new Connection();
+        Connection second = new Connection();
+        first.isDestinationStalled = true;
+        second.isDestinationStalled = true;
+        first.announce("first", 12 * MIB);
+        first.reading.block();
+        second.announce("second", 12 * MIB);
+        Connection healthy = new Connection();
+        healthy.abandon(healthy.announce("healthy", 12 * MIB));
+        assertThat(heard).containsExactly("first granted", "healthy granted");
+
+        second.isDestinationStalled = false;
+        loop.advanceMillis(1000);
+
+        assertThat(heard).endsWith("second granted");
     }
 
     @Test

@@ -2,6 +2,9 @@ package io.leveret.node.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.node.broker.vhost.PublishMemory;
+import io.leveret.node.broker.vhost.PublishMemory.Charge;
+import io.leveret.node.runtime.ManualExecutor;
 import io.leveret.node.runtime.MessagePool;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,27 +20,32 @@ class PublishWindowTest {
     private final MessagePool pool = new MessagePool(() -> 4 * BYTES_MAX);
 
     private PublishWindow window() {
-        return new PublishWindow(pool, isCongested::get);
+        return new PublishWindow(pool, isCongested::get, new ManualExecutor());
     }
 
     @Test
     void allPublishersTogetherAreBoundedAndEachMayPublishOneMessage() {
         List<PublishWindow> windows = new ArrayList<>();
+        List<Charge> charges = new ArrayList<>();
         int published = 0;
         for (int i = 0; i < 100; i++) {
             PublishWindow window = window();
             windows.add(window);
+            charges.clear();
             for (int messages = 0; messages < 1000 && !window.isFull(); messages++) {
-                window.add(10_000);
+                charges.add(window.add(10_000));
                 published += 10_000;
             }
             assertThat(window.messages()).as("connection %d", i).isPositive();
         }
-        assertThat(published).isLessThan(BYTES_MAX + 100 * (10_000 + (int) PublishWindow.STEP_BYTES));
+        assertThat(published).isLessThan(BYTES_MAX + 100 * (10_000 + PublishMemory.STEP_BYTES));
         PublishWindow last = windows.get(99);
-        for (int left = last.messages(); left > 0; left--) {
-            assertThat(last.isHalfEmpty()).as("with %d on its way", left).isFalse();
-            last.remove(10_000);
+        for (Charge each : charges) {
+            assertThat(last.isHalfEmpty())
+                    .as("with %d on its way", last.messages())
+                    .isFalse();
+            last.remove(each);
+            each.release();
         }
         assertThat(last.isHalfEmpty()).isTrue();
     }
@@ -67,7 +75,7 @@ class PublishWindowTest {
     @Test
     void aCongestedDiskStopsPublishers() {
         PublishWindow window = window();
-        window.add(10);
+        window.add(PublishMemory.STEP_BYTES);
         assertThat(window.isFull()).isFalse();
         isCongested.set(true);
         assertThat(window.isFull()).isTrue();
@@ -82,7 +90,7 @@ class PublishWindowTest {
         PublishWindow window = window();
         PublisherConfirms confirms = new PublisherConfirms(window);
         for (int i = 0; i < 10; i++) {
-            confirms.routed(confirms.open(BYTES_MAX / 4), 1);
+            confirms.routed(confirms.open(window.add(BYTES_MAX / 4)), 1);
         }
         confirms.abandon();
         assertThat(window.messages()).isZero();
@@ -98,24 +106,20 @@ class PublishWindowTest {
     void nothingIsCountedWhenEverythingIsAnswered() {
         Random random = new Random(1);
         List<PublishWindow> windows = new ArrayList<>();
-        long[] own = new long[20];
-        for (int i = 0; i < own.length; i++) {
+        for (int i = 0; i < 20; i++) {
             windows.add(window());
         }
+        List<Charge> charges = new ArrayList<>();
         for (int step = 0; step < 100_000; step++) {
-            int one = random.nextInt(own.length);
-            int bytes = random.nextInt(30_000);
-            if (random.nextBoolean()) {
-                own[one] += bytes;
-                windows.get(one).add(bytes);
-            } else if (own[one] >= bytes) {
-                own[one] -= bytes;
-                windows.get(one).removeAbandoned(bytes);
+            if (charges.isEmpty() || random.nextBoolean()) {
+                charges.add(windows.get(random.nextInt(windows.size())).add(random.nextInt(30_000)));
+            } else if (random.nextInt(10) == 0) {
+                charges.get(random.nextInt(charges.size())).moveToStalled();
+            } else {
+                charges.remove(random.nextInt(charges.size())).release();
             }
         }
-        for (int i = 0; i < own.length; i++) {
-            windows.get(i).removeAbandoned((int) own[i]);
-        }
+        charges.forEach(Charge::release);
         assertThat(pool.bytes()).isZero();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.ManualExecutor;
 import io.leveret.node.runtime.MessagePool;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,7 +15,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class PublisherConfirmsTest {
-    private final PublishWindow window = new PublishWindow(new MessagePool(HeapShare.MESSAGES::bytes), () -> false);
+    private final PublishWindow window =
+            new PublishWindow(new MessagePool(HeapShare.MESSAGES::bytes), () -> false, new ManualExecutor());
     private final PublisherConfirms confirms = new PublisherConfirms(window);
 
     @Test
@@ -61,7 +63,7 @@ class PublisherConfirmsTest {
     @Test
     void answersMayArriveDuringRouting() {
         confirms.select();
-        long number = confirms.open(10);
+        long number = confirms.open(window.add(10));
         confirms.answered(number, true);
         assertThat(collect()).isEmpty();
         confirms.routed(number, 2);
@@ -106,7 +108,7 @@ class PublisherConfirmsTest {
         assertThat(window.isHalfEmpty()).isTrue();
         confirms.abandon();
         assertThat(window.messages()).isZero();
-        confirms.open((int) PublishWindow.BYTES_MAX);
+        confirms.open(window.add((int) PublishWindow.BYTES_MAX));
         assertThat(window.isFull()).isTrue();
     }
 
@@ -127,7 +129,7 @@ class PublisherConfirmsTest {
         for (int step = 0; step < 50_000; step++) {
             if (random.nextInt(3) == 0 && outstanding.size() < 500) {
                 int queues = random.nextInt(4);
-                long number = confirms.open(1);
+                long number = confirms.open(window.add(1));
                 confirms.routed(number, queues);
                 published++;
                 left.put(number, queues);
@@ -161,7 +163,7 @@ class PublisherConfirmsTest {
 
     private void publish(int count, int queues) {
         for (int i = 0; i < count; i++) {
-            confirms.routed(confirms.open(1), queues);
+            confirms.routed(confirms.open(window.add(1)), queues);
         }
     }
 

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 class UnreadWatchTest {
     private final ManualExecutor loop = new ManualExecutor();
     private final ReadingGate reading = new ReadingGate(
-            new EmbeddedChannel(), new PublishWindow(new MessagePool(HeapShare.MESSAGES::bytes), () -> false));
+            new EmbeddedChannel(),
+            new PublishWindow(new MessagePool(HeapShare.MESSAGES::bytes), () -> false, new ManualExecutor()));
     private final AtomicInteger givenUp = new AtomicInteger();
     private long sent;
     private long taken;

@@ -21,6 +21,7 @@ class HeapShareTest {
             HeapShare.CLIENTS,
             HeapShare.OBJECTS,
             HeapShare.MESSAGES,
+            HeapShare.PUBLISHER_STATE,
             HeapShare.SETTINGS,
             HeapShare.LARGEST_BODY,
             HeapShare.REPLICATION_WINDOW,
@@ -51,6 +52,13 @@ class HeapShareTest {
     @CsvSource({"0,64", "128,64", "144,48", "160,32", "300,32"})
     void thePoolGivesWayToObjects(long objectMebibytes, long poolMebibytes) {
         assertThat(HeapShare.messagesBeside(objectMebibytes << 20, 256 << 20)).isEqualTo(poolMebibytes << 20);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,32", "128,32", "144,16", "160,4", "300,4"})
+    void publisherStateGivesWayToObjects(long objectMebibytes, long stateMebibytes) {
+        assertThat(HeapShare.publisherStateBeside(objectMebibytes << 20, 256 << 20))
+                .isEqualTo(stateMebibytes << 20);
     }
 
     @ParameterizedTest

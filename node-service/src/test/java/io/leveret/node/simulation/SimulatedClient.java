@@ -14,6 +14,7 @@ import io.leveret.node.cluster.replication.core.OriginOutput;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,9 @@ final class SimulatedClient {
     private static final int UNANSWERED_MAX = 6;
     private static final int LONG_BODY_BYTES = 700;
 
+    private static final long FIRST_DEAD_LETTER_CHANNEL = 1L << 61;
+
+    private final Map<Publisher, Long> deadLetterChannels = new HashMap<>();
     private final SimulatedNode node;
     private final Map<ChannelKey, Channel> channels = new LinkedHashMap<>();
     private long nextChannel;
@@ -151,7 +155,11 @@ final class SimulatedClient {
     }
 
     private ChannelKey keyOf(Publisher deadLetters) {
-        return new ChannelKey(node.number, node.boot, deadLetters.channelSerial());
+        return new ChannelKey(
+                node.number,
+                node.boot,
+                deadLetterChannels.computeIfAbsent(
+                        deadLetters, first -> FIRST_DEAD_LETTER_CHANNEL + deadLetterChannels.size()));
     }
 
     private Channel deadLettersOf(Publisher deadLetters) {

@@ -7,6 +7,7 @@ import io.leveret.model.QueueName;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.InMemoryDefinitions;
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.testing.StompClient;
 import java.util.Arrays;
 import java.util.List;
@@ -37,6 +38,39 @@ class StompMessagesTest extends StompFixture {
         for (String each : List.of("1", "2", "3")) {
             assertThat(client.expect("RECEIPT").header("receipt-id")).isEqualTo(each);
         }
+    }
+
+    @Test
+    void sendsToAWideFanoutWaitForMemoryAndSurviveTheirSocket() throws Exception {
+        broker().poolBytes = 16 << 20;
+        StompClient subscriber = client();
+        for (int i = 0; i < 200; i++) {
+            subscriber.call("SUBSCRIBE", "", "destination:/topic/t", "id:" + i, "ack:client", "prefetch-count:1");
+        }
+        broker().queues.values().forEach(each -> each.isStuck = true);
+        String queue = queues().get(0);
+        StompClient publisher = client();
+
+        publisher.write("SEND\ndestination:/topic/t\n\n\0".repeat(100));
+        publisher.close();
+
+        await().until(() -> broker().memory.hasWaiters(MessagePool.Use.COPIES));
+        assertThat(broker().queue(queue).counts().toCompletableFuture().get().ready())
+                .isLessThan(25);
+        broker().queues.values().forEach(each -> each.unstick());
+        awaitReady(queue, 99);
+    }
+
+    @Test
+    void aStalledUploadLosesItsMemory() throws Exception {
+        broker().poolBytes = 4 << 20;
+        StompClient stalled = client();
+        stalled.write("SEND\n" + Q + "\ncontent-length:2000000\n\n" + "x".repeat(200_000));
+        await().until(() -> broker().memory.bytes() > 0);
+
+        client().call("SEND", "x".repeat(2_000_000), Q, "content-length:2000000");
+
+        assertClosedWith(stalled, "timed out waiting for the rest of a message body");
     }
 
     @Test

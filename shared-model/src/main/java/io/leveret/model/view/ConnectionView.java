@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  *     none
  * @param connectedAt milliseconds since 1970
  * @param timeout the negotiated heartbeat, in seconds
+ * @param publishMemory the bytes that its publishes and transactions hold of the node's memory for messages in transit
+ * @param publishState why it holds or waits for that memory, such as {@code receiving_body}
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ConnectionView(
@@ -58,5 +60,84 @@ public record ConnectionView(
         @JsonProperty("send_oct") @Nullable Long bytesSent,
         @JsonProperty("send_oct_details") @Nullable Rate bytesSentRate,
         @JsonProperty("send_cnt") @Nullable Long framesSent,
-        @JsonProperty("send_pend") @Nullable Long sendPending)
-        implements Named {}
+        @JsonProperty("send_pend") @Nullable Long sendPending,
+        @JsonProperty("publish_memory") @Nullable Long publishMemory,
+        @JsonProperty("publish_state") @Nullable String publishState)
+        implements Named {
+    /** The constructor of release 1.1, without the fields about publishes. */
+    public ConnectionView(
+            String name,
+            String node,
+            String vhost,
+            String user,
+            String openedBy,
+            String state,
+            String type,
+            String protocol,
+            String authMechanism,
+            String host,
+            int port,
+            String peerHost,
+            int peerPort,
+            boolean isTls,
+            String tlsProtocol,
+            String tlsKeyExchange,
+            String tlsCipher,
+            String tlsHash,
+            @Nullable String peerSubject,
+            @Nullable String peerIssuer,
+            @Nullable String peerValidity,
+            int channels,
+            int channelMax,
+            int frameMax,
+            int timeout,
+            long connectedAt,
+            Map<String, Object> clientProperties,
+            @Nullable String userProvidedName,
+            @Nullable Long bytesReceived,
+            @Nullable Rate bytesReceivedRate,
+            @Nullable Long framesReceived,
+            @Nullable Long bytesSent,
+            @Nullable Rate bytesSentRate,
+            @Nullable Long framesSent,
+            @Nullable Long sendPending) {
+        this(
+                name,
+                node,
+                vhost,
+                user,
+                openedBy,
+                state,
+                type,
+                protocol,
+                authMechanism,
+                host,
+                port,
+                peerHost,
+                peerPort,
+                isTls,
+                tlsProtocol,
+                tlsKeyExchange,
+                tlsCipher,
+                tlsHash,
+                peerSubject,
+                peerIssuer,
+                peerValidity,
+                channels,
+                channelMax,
+                frameMax,
+                timeout,
+                connectedAt,
+                clientProperties,
+                userProvidedName,
+                bytesReceived,
+                bytesReceivedRate,
+                framesReceived,
+                bytesSent,
+                bytesSentRate,
+                framesSent,
+                sendPending,
+                null,
+                null);
+    }
+}

@@ -65,9 +65,13 @@ final class AmqpChannel implements MethodChannel, ChannelCommands.Runner {
         this.connection = connection;
         out = connection.frames();
         commands = new ChannelCommands(context, this, AmqpException.class);
-        assembler = new ContentAssembler(context.limits().messageBytesMax(), connection.bodies(), this::fail);
         parts = new OpenChannel(this, context, registry, connection::isGone);
         publisher = parts.publisher();
+        assembler = new ContentAssembler(
+                context.limits().messageBytesMax(),
+                connection.bodies(),
+                this::onBodyRefused,
+                publisher::isDestinationStalled);
         dispatch = new ChannelDispatch(
                 this,
                 connection,
@@ -131,6 +135,11 @@ final class AmqpChannel implements MethodChannel, ChannelCommands.Runner {
         if (state == State.OPEN) {
             offerContent(assembler.body(in, start, length));
         }
+    }
+
+    private void onBodyRefused(AmqpException error) {
+        connection.logRefusedBody(error.replyText());
+        fail(error);
     }
 
     private void offerContent(@Nullable Content content) {

@@ -9,6 +9,9 @@ interface AmqpConnection {
 
     IncomingBodies bodies();
 
+    /** Logs why a body got no memory or lost it, once for each connection. */
+    void logRefusedBody(String reason);
+
     /** What the client has said about itself. */
     Handshake handshake();
 

@@ -77,6 +77,7 @@ final class ConnectionHandler
     private final long connectedAtMillis;
     private ConnectionState state = ConnectionState.HEADER;
     private long receivedBytes;
+    private boolean hasLoggedRefusedBody;
     private volatile boolean isReplicating;
     private Cancellable timeout;
     private @Nullable ConnectionContext context;
@@ -99,7 +100,7 @@ final class ConnectionHandler
         this.registry = server.connections();
         this.executor = executor;
 
-        this.window = new PublishWindow(services.memory(), services.isCongested());
+        this.window = new PublishWindow(services.memory(), services.isCongested(), executor);
         this.reading = new ReadingGate(socket, window);
         this.bodies = new IncomingBodies(window, executor, reading);
         this.pauses = new ReadPauses(reading, executor, clock);
@@ -133,6 +134,7 @@ final class ConnectionHandler
                 fail(e);
             }
         }
+        bodies.onRead(in.readableBytes());
         window.settle();
         pauses.afterRead(newBytes);
     }
@@ -153,7 +155,7 @@ final class ConnectionHandler
                     in.skipBytes(in.readableBytes());
                     return false;
                 }
-                return !isBlocked() && decoder.decodeNext(in);
+                return !isBlocked() && !reading.isPaused() && decoder.decodeNext(in);
         }
     }
 
@@ -250,7 +252,7 @@ final class ConnectionHandler
     private void sayGoodbye() {
         if (state == ConnectionState.LEAVING && channels().hasHeldPublishes()) {
             // A client without confirms takes close-ok as a sign that its publishes were routed.
-            drop("was closed while its publishes waited for this node to reach a majority");
+            drop("was closed while its publishes waited for memory, or for this node to reach a majority");
         } else if (state == ConnectionState.LEAVING) {
             state = ConnectionState.LEFT;
             endChannels(); // the commands of some may have taken too long
@@ -432,6 +434,14 @@ final class ConnectionHandler
     }
 
     @Override
+    public void logRefusedBody(String reason) {
+        if (!hasLoggedRefusedBody) {
+            hasLoggedRefusedBody = true;
+            LOG.warn("connection {} of user '{}' lost a publish: {}", name(), Entrance.shown(user()), reason);
+        }
+    }
+
+    @Override
     public Handshake handshake() {
         return handshake;
     }
@@ -457,6 +467,12 @@ final class ConnectionHandler
         if (buffer.takeMore() && (state == ConnectionState.RUNNING || state == ConnectionState.LEAVING)) {
             channels().writable();
         }
+    }
+
+    /** Its unacknowledged deliveries are not requeued meanwhile, so the time is short. */
+    @Override
+    public long drainNanos() {
+        return reading.hasPausedInput() ? LEAVING_NANOS_MAX : 0;
     }
 
     @Override
@@ -522,7 +538,8 @@ final class ConnectionHandler
                         channels == null ? 0 : channels.size(),
                         receivedBytes,
                         decoder.frames(),
-                        out.sentFrames()),
+                        out.sentFrames(),
+                        ConnectionStatistics.Publishing.of(reading, bodies)),
                 buffer);
     }
 

@@ -13,7 +13,9 @@ import io.leveret.node.clients.DirectReplies;
 import io.leveret.node.clients.IncomingBodies;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,7 @@ final class ContentAssembler implements IncomingBodies.BodyListener {
     private final int bodyBytesMax;
     private final IncomingBodies bodies;
     private final Consumer<AmqpException> refusal;
+    private final Predicate<Message> isDestinationStalled;
     private final PropertyIndex index = new PropertyIndex();
 
     private BasicMethod.@Nullable Publish method;
@@ -41,8 +44,13 @@ final class ContentAssembler implements IncomingBodies.BodyListener {
     private int announced;
     private int received;
 
-    /** @param refusal receives the fault when there is no memory for a body */
-    ContentAssembler(int bodyBytesMax, IncomingBodies bodies, Consumer<AmqpException> refusal) {
+    /** @param refusal receives the error when there is no memory for a body, or the body times out */
+    ContentAssembler(
+            int bodyBytesMax,
+            IncomingBodies bodies,
+            Consumer<AmqpException> refusal,
+            Predicate<Message> isDestinationStalled) {
+        this.isDestinationStalled = isDestinationStalled;
         this.bodyBytesMax = bodyBytesMax;
         this.bodies = bodies;
         this.refusal = refusal;
@@ -108,7 +116,21 @@ final class ContentAssembler implements IncomingBodies.BodyListener {
         }
         in.getBytes(start, body, received, length);
         received += length;
+        reservation.onReceived(length);
         return received == announced ? finish(method) : null;
+    }
+
+    @Override
+    public boolean isDestinationStalled() {
+        BasicMethod.Publish publish = Objects.requireNonNull(method, "a reservation without a publish");
+        return isDestinationStalled.test(
+                new Message(publish.exchange(), publish.routingKey(), header, EMPTY, isPersistent));
+    }
+
+    @Override
+    public void onBodyTimedOut(String reason) {
+        refusal.accept(
+                AmqpException.channel(ReplyCode.PRECONDITION_FAILED, reason).at(BasicMethod.CLASS_ID, 40));
     }
 
     @Override

@@ -5,9 +5,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A channel, or another publisher, as the queues see it. Its methods are called on its executor. */
 public interface Publisher {
-    /** A number for this channel that is never used twice while the node runs. */
-    long channelSerial();
-
     SerialExecutor executor();
 
     /**
@@ -25,6 +22,9 @@ public interface Publisher {
     default boolean isContinuedByOthers() {
         return false;
     }
+
+    /** A queue that has publishes of this publisher {@linkplain QueueHandle#isStalled is stalled}. Repeated every second. */
+    default void onQueueStalled() {}
 
     /**
      * The answer of one queue to one publish; exactly one for each call of {@link QueueHandle#publish}.

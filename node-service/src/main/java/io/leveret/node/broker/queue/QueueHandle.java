@@ -18,6 +18,11 @@ public interface QueueHandle {
     /** Whether the queue was deleted. One that is declared again has another handle. Any thread. */
     boolean isDeleted();
 
+    /** Whether a publish would probably wait long: the queue has no leader, or its leader has stopped responding. Thread-safe. */
+    default boolean isStalled() {
+        return false;
+    }
+
     /** Called on the publisher's executor. One answer follows, now or later. */
     void publish(Publisher publisher, long number, Message message);
 

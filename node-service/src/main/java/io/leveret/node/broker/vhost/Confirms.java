@@ -5,7 +5,10 @@ import io.leveret.node.broker.queue.DeadLetterSource;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.UsedQueues;
+import io.leveret.node.broker.vhost.PublishMemory.Charge;
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.SerialExecutor;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,30 +20,57 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Every publisher but a channel, as the queues see it. It combines their answers into one for each message: the queues
- * that refused it, so none for a confirm. Owned by its executor. Its user bounds the unanswered messages.
+ * that refused it, so none for a confirm. Owned by its executor.
+ *
+ * <p>Bound: its user accounts for the messages. A message for several queues waits until its copies are reserved in {@link
+ * PublishMemory}, and later ones wait behind it.
  */
 public final class Confirms implements Publisher {
     private final SerialExecutor executor;
-    private final long serial;
+    private final MessagePool pool;
     private final boolean isContinuedByOthers;
     private final @Nullable DeadLetterSource source;
     private final Map<Long, Copy> unanswered = new HashMap<>();
     private final UsedQueues used = new UsedQueues();
-    private long lastNumber;
+    private final ArrayDeque<Unsent> waiting = new ArrayDeque<>(0);
+    /** Created for the first fanout, because every queue leader has a publisher for dead letters. */
+    private @Nullable PublishMemory memory;
 
-    Confirms(SerialExecutor executor, long serial, boolean isContinuedByOthers, @Nullable DeadLetterSource source) {
+    private @Nullable CompletableFuture<Void> reservation;
+    private long lastNumber;
+    private long lastStalledNumber;
+    private boolean isSending;
+    private boolean isClosing;
+
+    Confirms(
+            SerialExecutor executor, MessagePool pool, boolean isContinuedByOthers, @Nullable DeadLetterSource source) {
         this.executor = executor;
-        this.serial = serial;
+        this.pool = pool;
         this.isContinuedByOthers = isContinuedByOthers;
         this.source = source;
     }
 
-    private record Copy(Outcome outcome, @Nullable QueueHandle queue) {}
+    private record Copy(Outcome outcome, @Nullable QueueHandle queue) {
+        void releaseMemory() {
+            if (outcome.charge != null) {
+                outcome.charge.releaseCopy();
+            }
+        }
+
+        void moveToStalled() {
+            if (outcome.charge != null) {
+                outcome.charge.moveToStalled();
+            }
+        }
+    }
+
+    private record Unsent(PublishPath path, Routed routed, boolean isRepeated, Outcome outcome) {}
 
     private static final class Outcome {
         private final Consumer<List<QueueHandle>> whenAnswered;
         private final List<QueueHandle> refusing = new ArrayList<>();
         private int left;
+        private @Nullable Charge charge;
 
         Outcome(int left, Consumer<List<QueueHandle>> whenAnswered) {
             this.left = left;
@@ -50,10 +80,62 @@ public final class Confirms implements Publisher {
 
     /** @param whenAnswered gets the refusing queues, now or later */
     public void publish(PublishPath path, Routed routed, boolean isRepeated, Consumer<List<QueueHandle>> whenAnswered) {
-        Outcome outcome = new Outcome(routed.receivers(), whenAnswered);
-        path.send(this, (queue, message) -> expect(outcome, queue), routed, isRepeated);
-        if (routed.receivers() == 0) {
-            whenAnswered.accept(List.of());
+        waiting.add(new Unsent(path, routed, isRepeated, new Outcome(routed.receivers(), whenAnswered)));
+        sendWaiting();
+    }
+
+    /** Not reentrant, because a queue may respond, and the user publish again, while a message is being sent. */
+    private void sendWaiting() {
+        if (isSending) {
+            return;
+        }
+        isSending = true;
+        try {
+            while (!waiting.isEmpty() && tryReserve(waiting.element().routed)) {
+                send(waiting.remove());
+            }
+        } finally {
+            isSending = false;
+        }
+        if (isClosing && waiting.isEmpty()) {
+            isClosing = false;
+            used.close(this);
+        }
+    }
+
+    /** After false, {@link #sendWaiting} runs again when the copies are reserved, or a queue responds. */
+    private boolean tryReserve(Routed routed) {
+        if (routed.receivers() <= 1) {
+            return true;
+        } else if (reservation == null) {
+            if (routed.isStalled() && memory().isStalledLimitReached()) {
+                return false;
+            }
+            reservation = memory().reserveCopies(PublishMemory.copyCost(routed));
+            if (reservation != null) {
+                reservation.thenRun(executor.contained(this::sendWaiting));
+            }
+        } else if (reservation.isDone()) {
+            reservation = null;
+        }
+        return reservation == null;
+    }
+
+    private PublishMemory memory() {
+        if (memory == null) {
+            memory = new PublishMemory(pool, executor);
+        }
+        return memory;
+    }
+
+    private void send(Unsent next) {
+        Outcome outcome = next.outcome;
+        if (next.routed.receivers() > 1) {
+            outcome.charge = memory().charge(0, next.routed, true);
+        }
+        next.path.send(this, (queue, message) -> expect(outcome, queue), next.routed, next.isRepeated);
+        if (next.routed.receivers() == 0) {
+            outcome.whenAnswered.accept(List.of());
         }
     }
 
@@ -92,22 +174,36 @@ public final class Confirms implements Publisher {
         if (!isConfirmed && copy.queue != null) {
             copy.outcome.refusing.add(copy.queue);
         }
+        copy.releaseMemory();
         if (--copy.outcome.left == 0) {
             copy.outcome.whenAnswered.accept(copy.outcome.refusing);
         }
-    }
-
-    /** Tells the queues. What others publish again gets no answer any more. */
-    public void close() {
-        if (isContinuedByOthers) {
-            unanswered.clear();
+        if (reservation == null) {
+            sendWaiting();
         }
-        used.close(this);
     }
 
     @Override
-    public long channelSerial() {
-        return serial;
+    public void onQueueStalled() {
+        if (memory != null && lastStalledNumber != lastNumber) {
+            lastStalledNumber = lastNumber;
+            unanswered.values().forEach(Copy::moveToStalled);
+        }
+    }
+
+    /** Tells the queues, after the waiting messages. What others publish again gets no answer any more. */
+    public void close() {
+        if (isContinuedByOthers) {
+            unanswered.values().forEach(Copy::releaseMemory);
+            unanswered.clear();
+            waiting.clear();
+            if (reservation != null) {
+                reservation.cancel(false);
+                reservation = null;
+            }
+        }
+        isClosing = true;
+        sendWaiting();
     }
 
     @Override

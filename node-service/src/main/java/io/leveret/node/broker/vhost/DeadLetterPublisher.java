@@ -92,7 +92,7 @@ final class DeadLetterPublisher implements DeadLetterSink {
         this.queue = queue;
         this.source = source;
         this.executor = executor;
-        this.confirms = new Confirms(executor, services.vhosts().nextSerial(), true, source);
+        this.confirms = new Confirms(executor, services.vhosts().memory(), true, source);
     }
 
     @Override

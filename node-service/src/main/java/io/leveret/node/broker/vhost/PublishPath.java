@@ -107,6 +107,16 @@ public final class PublishPath {
         return way.has(Rule.STANDBY_COPY) ? router.withCopy(routed) : routed;
     }
 
+    /** Whether a message whose body has not arrived yet would go to a stalled queue. A hint, without any checks. */
+    public boolean isDestinationStalled(Message withoutBody) {
+        try {
+            return router.route(withoutBody, router.definitions().image(), false)
+                    .isStalled();
+        } catch (BrokerException refusedOnAdmission) {
+            return false;
+        }
+    }
+
     private DefinitionsImage routingImage() {
         Definitions definitions = router.definitions();
         DefinitionsImage image = way.has(Rule.LEASE) ? definitions.currentImage() : definitions.image();

@@ -1,6 +1,7 @@
 package io.leveret.node.broker.vhost;
 
 import io.leveret.model.VhostName;
+import io.leveret.node.runtime.MessagePool;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +17,8 @@ public record PublishServices(
         int messageBytesMax,
         ReplyRoutes replies,
         Function<VhostName, @Nullable String> blockedBy,
-        Counts totals) {
+        Counts totals,
+        MessagePool memory) {
     /** Counts publishes. */
     @FunctionalInterface
     public interface Counts {

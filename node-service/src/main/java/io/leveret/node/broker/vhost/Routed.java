@@ -21,6 +21,16 @@ public record Routed(Message message, List<QueueHandle> queues, List<ReplyAddres
         return queues.size() + replies.size();
     }
 
+    /** Whether one of the queues {@linkplain QueueHandle#isStalled is stalled}. */
+    public boolean isStalled() {
+        for (int i = 0; i < queues.size(); i++) {
+            if (queues.get(i).isStalled()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Another message to the same targets. */
     public Routed with(Message other) {
         return new Routed(other, queues, replies);

@@ -5,6 +5,7 @@ import io.leveret.node.broker.definitions.DefinitionsDelta;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.PredeclaredExchanges;
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The vhosts of the cluster, as this node knows them. Any thread. */
 public final class VirtualHosts {
-    /** Far above the serials of clients. A leader takes two publishers with the same serial for one. */
+    /** Far above the serials of clients. Owners of exclusive queues must differ. */
     private static final long FIRST_SERIAL = 1L << 61;
 
     private final VhostServices services;
@@ -42,14 +43,18 @@ public final class VirtualHosts {
         delta.vhostsDeleted().forEach(known::remove);
     }
 
-    /** A number for a publisher or an owner that is not a client, unique while the broker runs. */
+    /** A number for an owner that is not a client, unique while the broker runs. */
     public long nextSerial() {
         return serials.getAndIncrement();
     }
 
     /** A new publisher. @param isContinuedByOthers see {@link Confirms#isContinuedByOthers} */
     public Confirms confirms(SerialExecutor executor, boolean isContinuedByOthers) {
-        return new Confirms(executor, nextSerial(), isContinuedByOthers, null);
+        return new Confirms(executor, memory(), isContinuedByOthers, null);
+    }
+
+    MessagePool memory() {
+        return services.publishing().memory();
     }
 
     RouteCache routes() {

@@ -98,6 +98,11 @@ final class ClusterQueue implements QueueHandle {
     // ---- publishers
 
     @Override
+    public boolean isStalled() {
+        return publishers.isStalled();
+    }
+
+    @Override
     public void publish(Publisher publisher, long number, Message message) {
         publishers.publish(publisher, number, message);
     }

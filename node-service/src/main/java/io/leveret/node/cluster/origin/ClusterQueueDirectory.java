@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +76,11 @@ public final class ClusterQueueDirectory implements QueueDirectory {
             image = store.cluster();
             reload(image);
         }
+    }
+
+    /** Limits the state that is kept for pairs of a publisher and a queue. */
+    public void limitPublisherState(LongSupplier maxBytes) {
+        context.origins.limit(maxBytes);
     }
 
     /** Connects the queues that a node leads again when the link to the node comes up or ends. */

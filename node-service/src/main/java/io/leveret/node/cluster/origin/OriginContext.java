@@ -6,6 +6,7 @@ import io.leveret.node.cluster.peer.PeerTransport;
 import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.cluster.replication.NodeNumbers;
 import io.leveret.node.runtime.NodeClock;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** What the origins of all queues on this node share. Any thread. */
@@ -17,6 +18,9 @@ final class OriginContext {
     /** How long a publish may wait for a leader and its answer. */
     final long publishDeadlineNanos;
 
+    final OriginCache origins = new OriginCache();
+
+    private final AtomicLong channelCount = new AtomicLong();
     private volatile NodeNumbers numbers;
 
     OriginContext(
@@ -59,6 +63,11 @@ final class OriginContext {
     @Nullable
     NodeName name(int number) {
         return numbers.name(number);
+    }
+
+    /** A channel number for a new origin, unique within this boot. */
+    long nextChannel() {
+        return channelCount.incrementAndGet();
     }
 
     /** The boot of this node's process. */

@@ -16,17 +16,24 @@ import io.leveret.node.cluster.replication.core.OriginMessage;
 import io.leveret.node.cluster.replication.core.OriginMessageCodec;
 import io.leveret.node.cluster.replication.core.OriginOutput;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
+import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.SerialExecutor;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The publishes of one channel to one queue: an {@link OriginCore} with a clock and a connection to the leader, which
  * may be on the same executor, on another one, or on another node. Owned by the channel's executor.
+ *
+ * <p>An origin that the {@link OriginCache} evicts closes when it is idle, which frees its state on all replicas, too. To the leader
+ * this is the end of a channel. Origins of dead letters are not cached, because they are needed to report settled ones.
  */
-final class PublisherOrigin implements OriginOutput {
+final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
+    /** The objects of an idle origin, here and at its leader, rounded up from a class histogram. */
+    private static final int BASE_BYTES = 700;
+    /** One slot in the rings of the origin and the dedupe table, which never shrink. */
+    private static final int SLOT_BYTES = 52;
     /** How often the publish deadline is checked. */
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** The first pause after a refusal: the metadata that names the leader is on its way, here or there. */
@@ -37,9 +44,21 @@ final class PublisherOrigin implements OriginOutput {
      */
     private static final long RETRY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(320);
 
+    /** The origins of one queue. Called on the executor of the origin. */
+    interface Owner {
+        /** The queue's leader has not responded to this origin for a tick. */
+        void onStalled();
+
+        /** Further publishes need a new origin. */
+        void onClosed(PublisherOrigin origin);
+
+        /** The origin has nothing left to do. Called once. */
+        void onFinished(PublisherOrigin origin);
+    }
+
     private final long incarnation;
     private final OriginContext context;
-    private final Consumer<PublisherOrigin> whenFinished;
+    private final Owner owner;
     private final Publisher publisher;
     private final SerialExecutor here;
     private final ChannelKey channel;
@@ -47,22 +66,19 @@ final class PublisherOrigin implements OriginOutput {
     private @Nullable PeerOutbox outbox;
     private @Nullable LocalReplica replica;
     private long nowNanos;
-    private boolean isTicking;
+    private @Nullable Cancellable timer;
+    private int chargedSlots;
+    private boolean hasResponseSinceTick;
+    private boolean isEvicted;
     private boolean isRetrying;
     private long retryNanos = RETRY_NANOS;
     private boolean isClosed;
     private boolean isFinished;
 
-    /** @param whenFinished told once, when this origin has nothing left to do */
-    PublisherOrigin(
-            long incarnation,
-            Publisher publisher,
-            ChannelKey channel,
-            OriginContext context,
-            Consumer<PublisherOrigin> whenFinished) {
+    PublisherOrigin(long incarnation, Publisher publisher, ChannelKey channel, OriginContext context, Owner owner) {
         this.incarnation = incarnation;
         this.context = context;
-        this.whenFinished = whenFinished;
+        this.owner = owner;
         this.publisher = publisher;
         this.here = publisher.executor();
         this.channel = channel;
@@ -90,32 +106,59 @@ final class PublisherOrigin implements OriginOutput {
     }
 
     void publish(long number, Message message, boolean isResent) {
-        if (!isTicking) {
-            startTicking();
-        }
+        prepareToSend();
         core.publish(number, message, isResent, nowNanos);
     }
 
     void settle(long number, RunSet ids) {
-        if (!isTicking) {
-            startTicking();
-        }
+        prepareToSend();
         core.settle(number, ids, nowNanos);
     }
 
+    private void prepareToSend() {
+        if (timer == null) {
+            startTicking();
+        }
+        if (core.unanswered() >= chargedSlots) {
+            chargedSlots = Math.max(1, 2 * chargedSlots);
+            if (!isEvicted && publisher.deadLetterSource() == null) {
+                context.origins.put(this, BASE_BYTES + chargedSlots * SLOT_BYTES);
+            }
+        }
+    }
+
     private void startTicking() {
-        isTicking = true;
         nowNanos = context.clock.nanoTime();
-        here.schedule(this::tick, TICK_NANOS);
+        hasResponseSinceTick = false;
+        timer = here.schedule(this::tick, TICK_NANOS);
     }
 
     private void tick() {
         nowNanos = context.clock.nanoTime();
+        if (core.unanswered() > 0 && !hasResponseSinceTick) {
+            owner.onStalled();
+            publisher.onQueueStalled();
+        }
         core.tick(nowNanos);
+        timer = null;
         if (!isFinished && (core.unanswered() > 0 || isClosed)) {
-            here.schedule(this::tick, TICK_NANOS);
+            startTicking();
         } else {
-            isTicking = false;
+            closeIfEvicted();
+        }
+    }
+
+    @Override
+    void onEvicted() {
+        here.execute(() -> {
+            isEvicted = true;
+            closeIfEvicted();
+        });
+    }
+
+    private void closeIfEvicted() {
+        if (isEvicted && !isClosed && core.unanswered() == 0) {
+            close();
         }
     }
 
@@ -155,6 +198,7 @@ final class PublisherOrigin implements OriginOutput {
     void received(OriginMessage.ToOrigin message) {
         core.received(message);
         if (message instanceof OriginMessage.Answered) {
+            hasResponseSinceTick = true;
             retryNanos = RETRY_NANOS;
         }
         if (!core.isOpen() && !isRetrying) {
@@ -175,11 +219,13 @@ final class PublisherOrigin implements OriginOutput {
 
     void close() {
         isClosed = true;
+        context.origins.remove(this);
+        owner.onClosed(this);
         if (publisher.isContinuedByOthers()) {
             core.drop();
         }
         core.close();
-        if (!isTicking) {
+        if (timer == null && !isFinished) {
             startTicking();
         }
     }
@@ -188,6 +234,7 @@ final class PublisherOrigin implements OriginOutput {
     void queueDeleted() {
         replica = null;
         outbox = null;
+        context.origins.remove(this);
         core.deleted();
     }
 
@@ -227,6 +274,9 @@ final class PublisherOrigin implements OriginOutput {
     @Override
     public void finished() {
         isFinished = true;
-        whenFinished.accept(this);
+        if (timer != null) {
+            timer.cancel();
+        }
+        owner.onFinished(this);
     }
 }

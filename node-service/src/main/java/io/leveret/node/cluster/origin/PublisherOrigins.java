@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * The origins of all channels of this node that publish to one queue, and their connections to its leader. Any thread
  * may call; each origin belongs to the executor of its publisher.
  */
-final class PublisherOrigins {
+final class PublisherOrigins implements PublisherOrigin.Owner {
     /** The metadata has just been applied, and the local replica is still being opened. */
     private static final long REPLICA_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -26,6 +26,9 @@ final class PublisherOrigins {
     private final ConcurrentHashMap<Publisher, PublisherOrigin> byPublisher = new ConcurrentHashMap<>();
     /** Also the origins of closed channels whose publishes are not answered yet. */
     private final ConcurrentHashMap<Long, PublisherOrigin> byChannel = new ConcurrentHashMap<>();
+
+    /** From a tick without a response until the next response, leader or link. */
+    private volatile boolean isSilent;
 
     PublisherOrigins(QueueRoute queue, OriginContext context) {
         this.queue = queue;
@@ -62,7 +65,7 @@ final class PublisherOrigins {
     }
 
     void closed(Publisher publisher) {
-        PublisherOrigin origin = byPublisher.remove(publisher);
+        PublisherOrigin origin = byPublisher.get(publisher);
         if (origin != null) {
             origin.close();
         }
@@ -74,16 +77,30 @@ final class PublisherOrigins {
     }
 
     private PublisherOrigin open(Publisher publisher) {
-        ChannelKey channel = new ChannelKey(context.selfNumber(), context.boot(), publisher.channelSerial());
-        PublisherOrigin origin = new PublisherOrigin(queue.incarnation(), publisher, channel, context, this::forget);
+        ChannelKey channel = new ChannelKey(context.selfNumber(), context.boot(), context.nextChannel());
+        PublisherOrigin origin = new PublisherOrigin(queue.incarnation(), publisher, channel, context, this);
         byPublisher.put(publisher, origin);
         byChannel.put(channel.channel(), origin);
         connect(origin);
         return origin;
     }
 
-    private void forget(PublisherOrigin origin) {
+    boolean isStalled() {
+        return isSilent || queue.lead().node() == null;
+    }
+
+    @Override
+    public void onStalled() {
+        isSilent = true;
+    }
+
+    @Override
+    public void onClosed(PublisherOrigin origin) {
         byPublisher.remove(origin.publisher(), origin);
+    }
+
+    @Override
+    public void onFinished(PublisherOrigin origin) {
         byChannel.remove(origin.channel().channel(), origin);
     }
 
@@ -93,6 +110,7 @@ final class PublisherOrigins {
 
     /** Connects all origins to the current leader. */
     void connect() {
+        isSilent = false;
         byChannel.values().forEach(each -> each.executor().execute(() -> connect(each)));
     }
 
@@ -136,6 +154,9 @@ final class PublisherOrigins {
 
     /** A leader answers a channel of this node. @param from the calling executor */
     void received(SerialExecutor from, OriginMessage.ToOrigin message) {
+        if (isSilent && message instanceof OriginMessage.Answered) {
+            isSilent = false;
+        }
         PublisherOrigin origin = byChannel.get(message.channel().channel());
         if (origin == null) {
             return;

@@ -42,7 +42,8 @@ public final class MemoryBroker implements AutoCloseable {
     public final InMemoryDefinitions definitions = new InMemoryDefinitions();
     public final Map<QueueName, MemoryQueue> queues = new ConcurrentHashMap<>();
     final RecordedFaults faults = new RecordedFaults();
-    public final MessagePool memory = new MessagePool(HeapShare.MESSAGES::bytes);
+    public volatile long poolBytes = HeapShare.MESSAGES.bytes();
+    public final MessagePool memory = new MessagePool(() -> poolBytes);
     /** While true, the disk cannot keep up with the publishers. */
     volatile boolean isCongested;
     /** Each is thrown once, when a connection asks whether the disk keeps up: after a publish. */
@@ -68,7 +69,7 @@ public final class MemoryBroker implements AutoCloseable {
         definitions.addListener((delta, image) -> apply(delta));
         define();
         VirtualHosts vhosts = new VirtualHosts(new VhostServices(
-                definitions, queues::get, loops.next(), new SecureRandomness(), TestPublishing.alone()));
+                definitions, queues::get, loops.next(), new SecureRandomness(), TestPublishing.alone(memory)));
         Permissions permissions = new Permissions(definitions);
         ListenerSettings chosen = settings.apply(new ListenerSettings());
         authenticator = new Authenticator(permissions, hashing, chosen.auth, new SystemClock(), loops.next());

@@ -42,6 +42,7 @@ public final class MemoryQueue implements QueueHandle {
     private final QueueState state = new QueueState();
     private final QueueLeader leader;
     private long index;
+    private volatile Publisher lastPublisher;
     /** While true, publishes are accepted but not answered, as if a mirror did not answer. */
     public volatile boolean isStuck;
 
@@ -102,6 +103,7 @@ public final class MemoryQueue implements QueueHandle {
 
     @Override
     public void publish(Publisher publisher, long number, Message message) {
+        lastPublisher = publisher;
         hand(publisher.executor(), () -> {
             boolean isTaken = leader.publish(message, null, 0, false) != null;
             Runnable answer = () -> executor.handOver(publisher.executor(), () -> publisher.answered(number, isTaken));
@@ -124,6 +126,12 @@ public final class MemoryQueue implements QueueHandle {
                 answer.run();
             }
         });
+    }
+
+    /** Tells the last publisher that this queue is stalled, as its origin would after a second. */
+    void reportStall() {
+        Publisher publisher = lastPublisher;
+        publisher.executor().execute(publisher::onQueueStalled);
     }
 
     /** Sends the answers that were held back. */

@@ -26,6 +26,8 @@ final class StoredQueue implements QueueHandle {
     boolean isUnavailable;
     boolean isRefusing;
     boolean isDeleted;
+    boolean isStalled;
+    private final List<Runnable> withheld = new ArrayList<>();
     int closedPublishers;
     Runnable beforeCounts = () -> {};
     final List<Message> messages = new ArrayList<>();
@@ -49,7 +51,22 @@ final class StoredQueue implements QueueHandle {
     public void publish(Publisher publisher, long number, Message message) {
         ready++;
         messages.add(message);
-        publisher.answered(number, !isRefusing);
+        if (isStalled) {
+            withheld.add(() -> publisher.answered(number, true));
+        } else {
+            publisher.answered(number, !isRefusing);
+        }
+    }
+
+    @Override
+    public boolean isStalled() {
+        return isStalled;
+    }
+
+    void recover() {
+        isStalled = false;
+        List.copyOf(withheld).forEach(Runnable::run);
+        withheld.clear();
     }
 
     @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.QueueName;
 import io.leveret.node.broker.queue.UsedQueues;
+import io.leveret.node.runtime.MessagePool;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,7 @@ class UsedQueuesTest {
             queue.isDeleted = true;
         }
 
-        used.close(new Confirms(new ManualExecutor(new ArrayList<>()), 1, false, null));
+        used.close(new Confirms(new ManualExecutor(new ArrayList<>()), new MessagePool(() -> 0), false, null));
 
         assertThat(lasting.closedPublishers).isOne();
         assertThat(brief).filteredOn(each -> each.closedPublishers > 0).hasSizeLessThan(20);

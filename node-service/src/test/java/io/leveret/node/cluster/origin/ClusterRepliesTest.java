@@ -35,11 +35,6 @@ class ClusterRepliesTest {
 
     private record Responder(SerialExecutor executor, Queue<Long> answered) implements Publisher {
         @Override
-        public long channelSerial() {
-            return 1;
-        }
-
-        @Override
         public void answered(long number, boolean isConfirmed) {
             executor.assertInside();
             assertThat(isConfirmed).isTrue();

@@ -10,15 +10,15 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** A channel that publishes to one queue. */
 final class TestPublisher implements Publisher {
-    private static final AtomicLong SERIALS = new AtomicLong();
 
-    private final long serial = SERIALS.incrementAndGet();
     private final QueueHandle queue;
     private final SerialExecutor executor;
     final Set<Long> confirmed = ConcurrentHashMap.newKeySet();
     final Set<Long> refused = ConcurrentHashMap.newKeySet();
     final Set<Long> answeredTwice = ConcurrentHashMap.newKeySet();
     final AtomicLong published = new AtomicLong();
+
+    volatile boolean isStallReported;
 
     TestPublisher(QueueHandle queue, SerialExecutor executor) {
         this.queue = queue;
@@ -47,8 +47,8 @@ final class TestPublisher implements Publisher {
     }
 
     @Override
-    public long channelSerial() {
-        return serial;
+    public void onQueueStalled() {
+        isStallReported = true;
     }
 
     @Override

@@ -1,0 +1,300 @@
+package io.leveret.node.broker.vhost;
+
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.runtime.BatchedShare;
+import io.leveret.node.runtime.MessagePool;
+import io.leveret.node.runtime.MessagePool.Use;
+import io.leveret.node.runtime.SerialExecutor;
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Accounts for the memory of one connection or internal publisher in the {@link MessagePool}, until its queues have responded.
+ *
+ * <ul>
+ *   <li>{@link Use#PUBLISHES} has each message once, and the copies of those that go to few queues.
+ *   <li>{@link Use#COPIES} has the copies of a fanout, which are reserved before they are made. With a single use, publishers that
+ *       hold a body and wait for its copies could deadlock.
+ *   <li>{@link Use#STALLED} takes over what makes no progress, so that it does not delay other publishers.
+ * </ul>
+ *
+ * <p>Owned by the publisher's executor. Bound: one waiting reservation for each channel.
+ */
+public final class PublishMemory {
+    /** The granularity at which messages are reported to the pool. */
+    public static final int STEP_BYTES = 16 << 10;
+
+    /** The objects of one unconfirmed copy at its origin and its leader, rounded up from a class histogram. */
+    static final int COPY_OVERHEAD_BYTES = 400;
+
+    /**
+     * A shared body takes no memory per copy, but each queue writes it. Charging this fraction bounds the disk backlog of all
+     * fanouts, which would otherwise outlast the publish deadline.
+     */
+    private static final int WRITE_COST_DIVISOR = 16;
+
+    private static final int MAX_WRITE_COST_BYTES = 4 << 20;
+
+    private final MessagePool pool;
+    private final SerialExecutor executor;
+    private final BatchedShare active;
+    private final BatchedShare copies;
+    private final BatchedShare stalled;
+    private final ArrayDeque<Waiter> waiters = new ArrayDeque<>(0);
+    private long activeBytes;
+    private long copyBytes;
+    private long stalledBytes;
+    private long retainedBytes;
+    private boolean isClaiming;
+
+    private record Waiter(long bytes, CompletableFuture<Void> reserved) {}
+
+    public PublishMemory(MessagePool pool, SerialExecutor executor) {
+        this.pool = pool;
+        this.executor = executor;
+        this.active = new BatchedShare(pool.share(Use.PUBLISHES), STEP_BYTES);
+        this.copies = new BatchedShare(pool.share(Use.COPIES), MessagePool.SMALL_BYTES);
+        this.stalled = new BatchedShare(pool.share(Use.STALLED), STEP_BYTES);
+    }
+
+    /** The cost of all copies of a message, without the message itself. */
+    public static long copyCost(Routed routed) {
+        return (long) costPerCopy(routed) * routed.receivers();
+    }
+
+    private static int costPerCopy(Routed routed) {
+        int receivers = routed.receivers();
+        if (receivers <= 1) {
+            return COPY_OVERHEAD_BYTES;
+        }
+        Message message = routed.message();
+        int shared = message.isWorthSharing(receivers) ? message.body().length : 0;
+        int writeCost = Math.min(shared / WRITE_COST_DIVISOR, MAX_WRITE_COST_BYTES / receivers);
+        return COPY_OVERHEAD_BYTES + message.memoryBytes() - shared + writeCost;
+    }
+
+    /**
+     * Reserves the {@link #copyCost} of a fanout, after earlier reservations. {@link #charge} must follow.
+     *
+     * @return null if the bytes are reserved now. Otherwise a future that completes on the executor, and may be cancelled there
+     */
+    public @Nullable CompletableFuture<Void> reserveCopies(long bytes) {
+        if (!isClaiming && waiters.isEmpty() && claim(bytes)) {
+            return null;
+        }
+        Waiter waiter = new Waiter(bytes, new CompletableFuture<>());
+        waiters.add(waiter);
+        waiter.reserved.whenComplete((nothing, cancelled) -> {
+            if (cancelled != null) {
+                onCancelled(waiter);
+            }
+        });
+        return waiter.reserved;
+    }
+
+    private boolean claim(long bytes) {
+        isClaiming = !copies.share().claim(bytes, () -> executor.execute(() -> onGranted(bytes)));
+        if (!isClaiming) {
+            copies.onTaken(bytes);
+            copyBytes += bytes;
+        }
+        return !isClaiming;
+    }
+
+    private void onGranted(long bytes) {
+        isClaiming = false;
+        copies.onTaken(bytes);
+        copyBytes += bytes;
+        completeFirstWaiter();
+        serveWaiters();
+    }
+
+    private void completeFirstWaiter() {
+        Waiter first = waiters.remove();
+        if (!first.reserved.complete(null)) {
+            copyBytes -= first.bytes;
+            settle();
+        }
+    }
+
+    private void serveWaiters() {
+        while (!isClaiming && !waiters.isEmpty() && claim(waiters.element().bytes)) {
+            completeFirstWaiter();
+        }
+    }
+
+    /** A waiter whose grant is already under way stays until {@link #onGranted} returns its bytes. */
+    private void onCancelled(Waiter waiter) {
+        if (!isClaiming || !waiter.equals(waiters.peek())) {
+            waiters.remove(waiter);
+        } else if (copies.share().withdraw()) {
+            isClaiming = false;
+            waiters.remove();
+            executor.execute(this::serveWaiters);
+        }
+    }
+
+    /**
+     * Charges a publish that is about to be sent.
+     *
+     * @param messageBytes 0 if the caller accounts for the message elsewhere
+     * @param isReserved whether its copies were reserved with {@link #reserveCopies}
+     */
+    public Charge charge(int messageBytes, Routed routed, boolean isReserved) {
+        Charge charge = new Charge(messageBytes, costPerCopy(routed), routed.receivers(), isReserved);
+        activeBytes += isReserved ? messageBytes : charge.bytes();
+        int bodyBytes = routed.message().body().length;
+        if (bodyBytes > MessagePool.SMALL_BYTES && stalledSurplus() >= bodyBytes) {
+            charge.move(); // the body was received there
+        } else if (routed.isStalled()) {
+            charge.moveToStalled();
+        }
+        settle();
+        return charge;
+    }
+
+    /** Charges a request that has no message, such as the acks of a transaction. */
+    public Charge charge(int bytes) {
+        activeBytes += bytes;
+        settle();
+        return new Charge(bytes, 0, 1, false);
+    }
+
+    /** The share from which an incoming body takes its memory. {@link #onBodyReserved} must follow. */
+    public MessagePool.Share bodyShare(boolean isStalled) {
+        return (isStalled ? stalled : active).share();
+    }
+
+    public void onBodyReserved(int bytes, boolean isStalled) {
+        (isStalled ? stalled : active).onTaken(bytes);
+        addBody(bytes, isStalled);
+    }
+
+    /** The body is complete or abandoned. Its memory stays reserved until {@link #settle}, so that its publish inherits it. */
+    public void releaseBody(int bytes, boolean isStalled) {
+        addBody(-bytes, isStalled);
+    }
+
+    private void addBody(int bytes, boolean isStalled) {
+        if (isStalled) {
+            stalledBytes += bytes;
+        } else {
+            activeBytes += bytes;
+        }
+    }
+
+    /** Moves an incomplete body to {@link Use#STALLED}. @return false if that is full */
+    public boolean moveBodyToStalled(int bytes) {
+        boolean fits = pool.fitsIntoStalled(bytes);
+        if (fits) {
+            activeBytes -= bytes;
+            stalledBytes += bytes;
+            settle();
+        }
+        return fits;
+    }
+
+    /** Adds or, if negative, removes the bytes of commands that wait in a suspended channel. */
+    public void retain(long bytes) {
+        retainedBytes += bytes;
+        settle();
+    }
+
+    /** Brings the pool up to date. */
+    public void settle() {
+        // A body that was received as stalled stays there while its channel is suspended.
+        long retainedAsStalled = Math.min(retainedBytes, stalledSurplus());
+        stalled.resize(stalledBytes + retainedAsStalled);
+        active.resize(activeBytes + retainedBytes - retainedAsStalled);
+        copies.resize(copyBytes);
+    }
+
+    private long stalledSurplus() {
+        return Math.max(0, stalled.reservedBytes() - stalledBytes);
+    }
+
+    /** The bytes in {@link Use#PUBLISHES}, without those of suspended channels. */
+    public long activeBytes() {
+        return activeBytes;
+    }
+
+    public long stalledBytes() {
+        return stalledBytes;
+    }
+
+    public long bytes() {
+        return activeBytes + copyBytes + stalledBytes + retainedBytes;
+    }
+
+    /** Whether further publishes to stalled queues must wait for responses to earlier ones. */
+    public boolean isStalledLimitReached() {
+        return activeBytes + copyBytes + stalledBytes >= STEP_BYTES && pool.isOver(Use.STALLED);
+    }
+
+    /** The memory of one publish. It shrinks with each response, so a slow queue holds only its own copy. */
+    public final class Charge {
+        private final int messageBytes;
+        private final int bytesPerCopy;
+        private final boolean isReserved;
+        private int copyCount;
+        private boolean isStalled;
+
+        private Charge(int messageBytes, int bytesPerCopy, int copyCount, boolean isReserved) {
+            this.messageBytes = messageBytes;
+            this.bytesPerCopy = bytesPerCopy;
+            this.copyCount = copyCount;
+            this.isReserved = isReserved;
+        }
+
+        public int messageBytes() {
+            return messageBytes;
+        }
+
+        /** The bytes that the queues still have to process: the message, once for each copy without a response. */
+        public long workBytes() {
+            return (long) messageBytes * copyCount;
+        }
+
+        private long bytes() {
+            return messageBytes + (long) bytesPerCopy * copyCount;
+        }
+
+        public void releaseCopy() {
+            copyCount--;
+            subtract(0, bytesPerCopy);
+            settle();
+        }
+
+        /** Releases the message and its remaining copies. Called once. */
+        public void release() {
+            subtract(messageBytes, (long) bytesPerCopy * copyCount);
+            settle();
+        }
+
+        /** Moves the charge to {@link Use#STALLED}, unless that is full. */
+        public void moveToStalled() {
+            if (!isStalled && pool.fitsIntoStalled(bytes())) {
+                move();
+                settle();
+            }
+        }
+
+        private void move() {
+            subtract(messageBytes, (long) bytesPerCopy * copyCount);
+            stalledBytes += bytes();
+            isStalled = true;
+        }
+
+        private void subtract(long ofMessage, long ofCopies) {
+            if (isStalled) {
+                stalledBytes -= ofMessage + ofCopies;
+            } else if (isReserved) {
+                activeBytes -= ofMessage;
+                copyBytes -= ofCopies;
+            } else {
+                activeBytes -= ofMessage + ofCopies;
+            }
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package io.leveret.node.runtime;
+
+/**
+ * Reports a frequently changing amount of memory to a {@link MessagePool.Share} in steps, so that event loops do not take the
+ * pool's lock for every message. The reservation differs from the amount by less than a step, and is zero if the amount is. Not
+ * thread-safe.
+ */
+public final class BatchedShare {
+    private final MessagePool.Share share;
+    private final long stepBytes;
+    private long reservedBytes;
+
+    public BatchedShare(MessagePool.Share share, long stepBytes) {
+        this.share = share;
+        this.stepBytes = stepBytes;
+    }
+
+    /** The underlying share. Bytes that the caller takes from it must be reported to {@link #onTaken}. */
+    public MessagePool.Share share() {
+        return share;
+    }
+
+    public void onTaken(long bytes) {
+        reservedBytes += bytes;
+    }
+
+    public long reservedBytes() {
+        return reservedBytes;
+    }
+
+    public void resize(long bytes) {
+        long growth = bytes - reservedBytes;
+        if (growth >= stepBytes) {
+            reservedBytes = bytes;
+            share.take(growth);
+        } else if (-growth >= stepBytes || (bytes == 0 && growth != 0)) {
+            reservedBytes = bytes;
+            share.release(-growth);
+        }
+    }
+}
