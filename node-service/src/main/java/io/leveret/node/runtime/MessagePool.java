@@ -40,8 +40,8 @@ public final class MessagePool {
     public enum Use {
         /** From clients, until their queues answer. They get less, because a leader takes them from every node. */
         PUBLISHES(4),
-        /** The copies of publishes to many queues. More of them would only delay the publishes of others. */
-        COPIES(8, 16L << 20),
+        /** The copies of publishes to many queues. The event loops serve all publishes in order, so more would only delay others. */
+        COPIES(8, 4L << 20),
         /** Publishes that wait for an unresponsive queue or a slow client: see {@link #fitsIntoStalled}. */
         STALLED(8, 32L << 20),
         TRANSACTIONS(2),

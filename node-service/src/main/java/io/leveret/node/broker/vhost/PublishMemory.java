@@ -25,7 +25,7 @@ public final class PublishMemory {
     /** The granularity at which messages are reported to the pool. */
     public static final int STEP_BYTES = 16 << 10;
 
-    /** The objects of one unconfirmed copy at its origin and its leader, rounded up from a class histogram. */
+    /** The objects of one unconfirmed copy at its origin and its leader, according to a class histogram. */
     static final int COPY_OVERHEAD_BYTES = 400;
 
     /**

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * this is the end of a channel. Origins of dead letters are not cached, because they are needed to report settled ones.
  */
 final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
-    /** The objects of an idle origin, here and at its leader, rounded up from a class histogram. */
-    private static final int BASE_BYTES = 700;
+    /** The objects of an idle origin, here and at its leader, according to a class histogram. */
+    private static final int BASE_BYTES = 760;
     /** One slot in the rings of the origin and the dedupe table, which never shrink. */
     private static final int SLOT_BYTES = 52;
     /** How often the publish deadline is checked. */
