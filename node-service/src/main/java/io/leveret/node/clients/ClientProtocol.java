@@ -31,10 +31,10 @@ public interface ClientProtocol {
         void broken();
 
         /**
-         * How long the connection may outlive its socket to process the frames that it left in the buffer; 0 if there are none. It
-         * gets them again when its {@link ReadingGate} resumes.
+         * How long the connection may outlive its socket to process what it has read; 0 if nothing is left. It gets the buffered
+         * bytes again when its {@link ReadingGate} resumes.
          */
-        long drainNanos();
+        long drainNanos(boolean hasBufferedBytes);
 
         /** The socket is closed, and its bytes are processed or discarded. Called once. */
         void disconnected();

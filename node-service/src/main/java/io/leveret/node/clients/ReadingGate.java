@@ -111,9 +111,10 @@ public final class ReadingGate {
         return !isClosing && (isWindowShut || publishesAwaitingCopies > 0);
     }
 
-    /** Whether the connection is paused, or is about to get its remaining bytes. */
-    public boolean hasPausedInput() {
-        return isPaused() || (!isClosing && scheduledResumes > (isReplaying ? 1 : 0));
+    /** Whether a pause holds back a publish, or the bytes that are left in the buffer. */
+    public boolean hasPausedInput(boolean hasBufferedBytes) {
+        boolean isReplayDue = isWindowShut || scheduledResumes > (isReplaying ? 1 : 0);
+        return !isClosing && (publishesAwaitingCopies > 0 || (hasBufferedBytes && isReplayDue));
     }
 
     boolean isWaitingForMemory() {

@@ -103,7 +103,7 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
         } else {
             all.release();
         }
-        if (drainTimeout != null && (rest == null || open.drainNanos() == 0)) {
+        if (drainTimeout != null && open.drainNanos(rest != null) == 0) {
             drainTimeout.cancel();
             disconnect();
         }
@@ -111,7 +111,7 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        long drainNanos = connection == null || rest == null ? 0 : connection.drainNanos();
+        long drainNanos = connection == null ? 0 : connection.drainNanos(rest != null);
         if (drainNanos > 0 && executor != null) {
             drainTimeout = executor.schedule(this::disconnect, drainNanos);
         } else {

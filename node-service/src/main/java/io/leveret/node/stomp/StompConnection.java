@@ -337,8 +337,8 @@ final class StompConnection
     }
 
     @Override
-    public long drainNanos() {
-        return reading.hasPausedInput() ? DRAINING_NANOS_MAX : 0;
+    public long drainNanos(boolean hasBufferedBytes) {
+        return reading.hasPausedInput(hasBufferedBytes) ? DRAINING_NANOS_MAX : 0;
     }
 
     @Override

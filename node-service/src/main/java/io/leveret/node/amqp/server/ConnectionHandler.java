@@ -471,8 +471,8 @@ final class ConnectionHandler
 
     /** Its unacknowledged deliveries are not requeued meanwhile, so the time is short. */
     @Override
-    public long drainNanos() {
-        return reading.hasPausedInput() ? LEAVING_NANOS_MAX : 0;
+    public long drainNanos(boolean hasBufferedBytes) {
+        return reading.hasPausedInput(hasBufferedBytes) ? LEAVING_NANOS_MAX : 0;
     }
 
     @Override

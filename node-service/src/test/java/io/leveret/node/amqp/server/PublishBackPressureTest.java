@@ -15,6 +15,7 @@ import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.clients.ConnectionStatistics;
 import io.leveret.node.clients.MemoryHolderLog;
 import io.leveret.node.runtime.ManualExecutor;
+import io.leveret.node.runtime.MessagePool;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -164,16 +166,35 @@ class PublishBackPressureTest {
     @Test
     void theWindowCountsABodyOnceForEachQueue() throws Exception {
         broker.poolBytes = 1024 * MIB;
-        bindStuckQueues(200);
+        bindStuckQueues(2);
+        RawClient client = client();
 
-        client().raw(publishes(12, "x".repeat(10_000)));
+        new Thread(new FutureTask<>(() -> client.raw(publishes(200, "x".repeat(60_000))))).start();
 
         awaitFlow(1);
-        await().until(() -> ready("q0") >= 9);
-        confirmHealthy(1);
-        assertThat(ready("q0")).as("16 MiB in steps of 2 MB").isEqualTo(9);
+        await().until(() -> ready("q0") >= 140);
+        assertThat(ready("q0")).as("16 MiB in steps of 120 KB").isEqualTo(140);
         unstick();
-        await().until(() -> ready("q199") == 12);
+        await().until(() -> ready("q1") == 200);
+    }
+
+    @Test
+    void aPublishThatWaitsForItsCopiesSurvivesItsSocket() throws Exception {
+        bindStuckQueues(200);
+        client().raw(publishes(30, ""));
+        client().raw(publishes(30, ""));
+        awaitFlow(2);
+        MessagePool.Share rest = broker.memory.share(MessagePool.Use.COPIES);
+        rest.take(2 * MIB);
+        RawClient last = client().raw(publishes(1, ""));
+        awaitFlow(3);
+
+        last.close();
+        confirmHealthy(1);
+        rest.close();
+        unstick();
+
+        await().until(() -> ready("q199") == 61);
     }
 
     @Test
