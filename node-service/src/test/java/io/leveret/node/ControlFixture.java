@@ -155,7 +155,8 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
                 usual.bodyBytesMax(),
                 TimeUnit.MILLISECONDS.toNanos(20),
                 TimeUnit.HOURS.toNanos(1),
-                config.autoDeleteGrace().toNanos());
+                config.autoDeleteGrace().toNanos(),
+                usual.publishDeadlineNanos());
     }
 
     /** Makes a task of the queue fail. It stays out of service for an hour. */

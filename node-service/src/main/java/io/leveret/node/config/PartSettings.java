@@ -236,6 +236,7 @@ public record PartSettings(
                 usual.bodyBytesMax(),
                 usual.tickNanos(),
                 usual.faultPauseNanos(),
-                config.autoDeleteGrace().toNanos());
+                config.autoDeleteGrace().toNanos(),
+                config.publishDeadline().toNanos());
     }
 }

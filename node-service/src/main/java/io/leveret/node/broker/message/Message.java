@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Message {
     /** A smaller body is cheaper to copy than to share. */
-    public static final int SHARED_BYTES_MIN = 1 << 10;
+    private static final int MIN_SHARED_BYTES = 1 << 10;
 
     /** Shared bodies are not batched on a link, so sharing must save at least this much. */
-    private static final long SAVED_BYTES_MIN = 16 << 10;
+    private static final long MIN_SAVED_BYTES = 16 << 10;
 
     private final String exchange;
     private final String routingKey;
@@ -62,7 +62,7 @@ public final class Message {
 
     /** Whether the body should be {@link #shared} if the message is routed to this many queues. */
     public boolean isWorthSharing(int queues) {
-        return body.length >= SHARED_BYTES_MIN && (queues - 1L) * body.length >= SAVED_BYTES_MIN;
+        return body.length >= MIN_SHARED_BYTES && (queues - 1L) * body.length >= MIN_SAVED_BYTES;
     }
 
     /** The same message, marked so that its body crosses each link once for all queues. The mark is not stored. */

@@ -120,7 +120,7 @@ final class LocalLeaderSession implements LeaderSession, Subscriber {
      */
     @Override
     public void get(long request) {
-        toLeader(() -> there.execute(() -> replica.afterPublishes(() -> {
+        toLeader(() -> there.execute(() -> replica.runGet(() -> {
             LeaderSubscription open = subscription;
             Leadership leadership = replica.leading(epoch);
             if (open != null && leadership != null) {

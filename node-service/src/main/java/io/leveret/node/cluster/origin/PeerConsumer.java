@@ -94,7 +94,7 @@ final class PeerConsumer implements Subscriber {
                 });
             case RemoteFrame.GET:
                 long request = in.getLong();
-                return () -> replica.afterPublishes(whileOpen(it -> get(it, request)));
+                return () -> replica.runGet(whileOpen(it -> get(it, request)));
             case RemoteFrame.CANCEL:
                 long seen = in.getLong();
                 return whileOpen(it -> it.cancel(seen));

@@ -86,7 +86,9 @@ final class QueueQuestions {
                     }
                 });
             } else {
-                ask(lead.node(), lead.epoch(), Math.min(left, ANSWER_NANOS_MAX));
+                // A purge may wait behind publishes, and a repeated one would report the wrong count.
+                boolean isPurge = question instanceof QueueQuestion.Purge;
+                ask(lead.node(), lead.epoch(), isPurge ? left : Math.min(left, ANSWER_NANOS_MAX));
             }
         }
 

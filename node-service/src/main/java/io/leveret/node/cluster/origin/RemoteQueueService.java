@@ -29,6 +29,7 @@ final class RemoteQueueService implements PeerService, PeerListener {
 
     private final OriginContext context;
     private final OriginSink localOrigins;
+    private final RemotePublishes publishes = new RemotePublishes();
     private final AtomicLong sessionNumbers = new AtomicLong();
     /** The sessions of this node's subscriptions with leaders on other nodes. */
     private final ConcurrentHashMap<Long, RemoteLeaderSession> sessions = new ConcurrentHashMap<>();
@@ -94,8 +95,7 @@ final class RemoteQueueService implements PeerService, PeerListener {
     }
 
     @Override
-    public void receivedShared(PeerLink link, PeerClass trafficClass, ByteBuffer in, byte[] body) {
-        int bytes = in.remaining();
+    public void onSharedFrame(PeerLink link, PeerClass trafficClass, ByteBuffer in, byte[] body, int bytes) {
         byte type = in.get();
         long incarnation = in.getLong();
         if (type != RemoteFrame.TO_LEADER
@@ -124,12 +124,10 @@ final class RemoteQueueService implements PeerService, PeerListener {
                     incarnation,
                     link.executor(),
                     new OriginMessage.NotLeader(message.channel(), message.epoch(), message.session()));
+            link.release(PeerClass.CLIENT, bytes);
+        } else {
+            publishes.dispatch(link, bytes, replica, message);
         }
-        handOver(link, bytes, replica == null ? null : replica.executor(), () -> {
-            if (replica != null) {
-                replica.fromOrigin(message);
-            }
-        });
     }
 
     /**

@@ -9,17 +9,17 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
  * Deduplicates large shared bodies among the links of a node. The body of a fanout arrives from each node that leads one
  * of its queues, and also returns to the node where it was published.
  *
- * <p>Any thread. Bound: weak references to the last {@link #SLOTS} bodies.
+ * <p>Thread-safe. Bound: weak references to the last {@link #SLOTS} bodies.
  */
 final class BodyInterner {
     private static final int SLOTS = 16;
-    private static final int BYTES_MIN = 64 << 10;
+    private static final int MIN_BYTES = 64 << 10;
 
     private final AtomicReferenceArray<WeakReference<byte[]>> recent = new AtomicReferenceArray<>(SLOTS);
     private final AtomicInteger next = new AtomicInteger();
 
     void add(byte[] body) {
-        if (body.length >= BYTES_MIN) {
+        if (body.length >= MIN_BYTES) {
             recent.set(Math.floorMod(next.getAndIncrement(), SLOTS), new WeakReference<>(body));
         }
     }
@@ -27,7 +27,7 @@ final class BodyInterner {
     /** Returns a recent array with the buffer's remaining bytes, or else a copy of them. The position does not change. */
     byte[] intern(ByteBuffer bytes) {
         int length = bytes.remaining();
-        for (int i = 0; i < SLOTS && length >= BYTES_MIN; i++) {
+        for (int i = 0; i < SLOTS && length >= MIN_BYTES; i++) {
             WeakReference<byte[]> slot = recent.get(i);
             byte[] known = slot == null ? null : slot.get();
             if (known != null && bytes.equals(ByteBuffer.wrap(known))) {

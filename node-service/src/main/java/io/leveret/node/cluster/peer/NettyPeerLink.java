@@ -74,7 +74,7 @@ final class NettyPeerLink implements PeerLink {
      * When a connection or a link is closed.
      *
      * @param silenceMillisMax the peer may say nothing for half of this time on one connection
-     * @param waitingBytesMax how many payload bytes may wait for the peer's credit
+     * @param waitingBytesMax see {@link #WAITING_BYTES_MAX}
      */
     record Limits(long silenceMillisMax, long waitingBytesMax) {}
 
@@ -391,7 +391,7 @@ final class NettyPeerLink implements PeerLink {
 
     private int writeSegment(Segment segment) {
         byte[] body = segment.body();
-        int bodyBytes = body == null ? 0 : bodies.select(segment.trafficClass(), body, this::writeBody);
+        int bodyBytes = body == null ? 0 : bodies.select(body, this::writeBody);
         write(sent.keep(segment.bytes()));
         if (body != null && !isBodyExpiryDue) {
             isBodyExpiryDue = true;
@@ -450,12 +450,12 @@ final class NettyPeerLink implements PeerLink {
             return;
         }
         PeerClass trafficClass = CLASSES[index];
-        int bytes = payload.remaining();
+        int bytes = payload.remaining() + (index == classByte ? 0 : bodies.takeCredit());
         try {
             if (index == classByte) {
                 handler.received(this, trafficClass, payload);
             } else {
-                handler.receivedShared(this, trafficClass, payload, bodies.selected());
+                handler.onSharedFrame(this, trafficClass, payload, bodies.selected(), bytes);
             }
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             LOG.warn("link service {} cannot decode a frame from {}", service, peer, e);
@@ -486,10 +486,9 @@ final class NettyPeerLink implements PeerLink {
 
     private void onControl(int type, ByteBuffer payload) {
         if (type == PeerFrame.CREDIT && payload.remaining() == 9) {
-            // Senders may have seen a full window since the last pump.
-            blocked |= waiting.full();
             hasProgressSinceTick = true;
             if (waiting.release(payload.get(), payload.getLong())) {
+                blocked |= waiting.takeRelieved();
                 pump();
             } else {
                 close("protocol error: the peer returned more credit than was in use");
@@ -499,7 +498,7 @@ final class NettyPeerLink implements PeerLink {
                 close("protocol error: the peer acknowledged data that was not sent");
             }
         } else if (type == PeerFrame.BODY) {
-            if (!bodies.onBody(payload, this)) {
+            if (!bodies.onBody(payload)) {
                 close("protocol error: malformed shared body");
             }
         } else if (type == PeerFrame.END) {

@@ -15,8 +15,13 @@ public interface PeerService {
      */
     void received(PeerLink link, PeerClass trafficClass, ByteBuffer payload);
 
-    /** Takes a frame of {@link PeerOutbox#sendShared}. The body takes no credit. */
-    default void receivedShared(PeerLink link, PeerClass trafficClass, ByteBuffer payload, byte[] body) {
+    /**
+     * Handles a frame of {@link PeerOutbox#sendShared}.
+     *
+     * @param creditBytes the credit to release for it, which includes the body unless the link had that cached
+     */
+    default void onSharedFrame(
+            PeerLink link, PeerClass trafficClass, ByteBuffer payload, byte[] body, int creditBytes) {
         throw new IllegalArgumentException("unexpected shared body");
     }
 

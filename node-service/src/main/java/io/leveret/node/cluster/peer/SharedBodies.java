@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by the link's executor. Bound: in each direction {@code bytesMax} and one body.
  */
 final class SharedBodies {
-    private static final int HEADER_BYTES = 1 + 2 * Long.BYTES;
+    private static final int HEADER_BYTES = 2 * Long.BYTES;
 
     private final long bytesMax;
     private final BodyInterner interner;
@@ -29,6 +29,7 @@ final class SharedBodies {
 
     private final TreeMap<Long, byte[]> received = new TreeMap<>();
     private byte @Nullable [] selected;
+    private int unreleasedBytes;
 
     SharedBodies(long bytesMax, BodyInterner interner) {
         this.bytesMax = bytesMax;
@@ -42,7 +43,7 @@ final class SharedBodies {
     }
 
     /** Selects the body for the next frames. @return the bytes of it that were sent, which take credit */
-    int select(PeerClass trafficClass, byte[] body, FrameWriter writer) {
+    int select(byte[] body, FrameWriter writer) {
         isUsed = true;
         if (body == lastSelected) {
             return 0;
@@ -50,7 +51,7 @@ final class SharedBodies {
         lastSelected = body;
         Long id = sentIds.get(body);
         if (id != null) {
-            writer.write(header(trafficClass, id));
+            writer.write(header(id));
             return 0;
         }
         interner.add(body);
@@ -63,7 +64,7 @@ final class SharedBodies {
             sentIds.remove(oldest);
             sentBytes -= oldest.length;
         }
-        writer.write(header(trafficClass, nextId - 1), ByteBuffer.wrap(body));
+        writer.write(header(nextId - 1), ByteBuffer.wrap(body));
         return body.length;
     }
 
@@ -74,32 +75,27 @@ final class SharedBodies {
             return true;
         }
         clearSent();
-        writer.write(header(PeerClass.LIVE, nextId));
+        writer.write(header(nextId));
         return false;
     }
 
-    private ByteBuffer header(PeerClass trafficClass, long id) {
+    private ByteBuffer header(long id) {
         return ByteBuffer.allocate(HEADER_BYTES)
-                .put((byte) trafficClass.ordinal())
                 .putLong(nextId - sent.size())
                 .putLong(id)
                 .flip();
     }
 
-    /** Takes a BODY frame, and returns the credit for its body at once. @return false if the frame is malformed */
-    boolean onBody(ByteBuffer payload, PeerLink link) {
+    /** Handles a BODY frame. @return false if the frame is malformed */
+    boolean onBody(ByteBuffer payload) {
         if (payload.remaining() < HEADER_BYTES) {
-            return false;
-        }
-        int index = payload.get() & 0xff;
-        if (index >= PeerClass.COUNT) {
             return false;
         }
         received.headMap(payload.getLong()).clear();
         long id = payload.getLong();
         if (payload.hasRemaining()) {
             received.put(id, interner.intern(payload));
-            link.release(PeerClass.values()[index], payload.remaining());
+            unreleasedBytes = payload.remaining();
         }
         selected = received.get(id);
         return true;
@@ -111,6 +107,13 @@ final class SharedBodies {
             throw new IllegalArgumentException("no shared body is selected");
         }
         return selected;
+    }
+
+    /** Returns the size of a body that has just arrived, once, so that its first frame carries its credit. */
+    int takeCredit() {
+        int bytes = unreleasedBytes;
+        unreleasedBytes = 0;
+        return bytes;
     }
 
     /** The link has ended. */

@@ -7,29 +7,39 @@ import io.leveret.node.cluster.replication.core.ReplicaSet;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the messages from origins to one leader, in order, until the {@link AdmissionScheduler} has room on every node
+ * Holds the messages from origins to one leader, in order, until the {@link AdmissionScheduler} has capacity on every node
  * that a commit waits for. To the protocol this is a slow network. A waiting publish is only a reference: the copies for
  * the journal and the links are made when it is admitted.
  *
- * <p>Owned by the queue's executor. Bound: the windows of the publishers, and {@link #WAIT_NANOS_MAX}.
+ * <p>Owned by the queue's executor. Bound: the windows of the publishers, twice over because of their deadline.
  */
 final class AdmissionQueue {
-    /** The default publish deadline. After it origins nack what waits here and send more, so it must not stay. */
-    static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(20);
-
     /** The size of one turn, unless a single message is larger. */
     private static final long QUANTUM_BYTES = 128 << 10;
 
-    /** The memory of an event beside its message. */
+    /** The memory of an event besides its message. */
     private static final int EVENT_BYTES = 256;
 
     /** A node that commits wait for. */
-    private record Target(int node, AdmissionScheduler.Window window, InFlight inFlight) {}
+    private static final class Target {
+        final int node;
+        final AdmissionScheduler.Window window;
+        final InFlight inFlight = new InFlight();
+
+        /** The last result of {@link AdmissionScheduler#storedWhileContended}, and since when it is the same. */
+        long storedBytes = -1;
+
+        long storedAtNanos;
+
+        Target(int node, AdmissionScheduler.Window window) {
+            this.node = node;
+            this.window = window;
+        }
+    }
 
     private final ReplicaParts replica;
     private final LeaderCore core;
@@ -55,6 +65,7 @@ final class AdmissionQueue {
     private int marked;
 
     private long markedAtNanos;
+    private boolean isShedding;
 
     /** @param leader takes the admitted messages */
     AdmissionQueue(ReplicaParts replica, LeaderCore core, Consumer<OriginMessage.ToLeader> leader) {
@@ -155,7 +166,7 @@ final class AdmissionQueue {
             stored = session == null ? 0 : target.inFlight.acknowledge(session.received(), session.durable());
         }
         if (stored > 0) {
-            scheduler.release(target.window, stored);
+            scheduler.onStored(target.window, stored);
         }
     }
 
@@ -198,16 +209,20 @@ final class AdmissionQueue {
         boolean isSame = true;
         for (int i = 0; i < replicas.size() && isSame; i++) {
             int node = replicas.get(i).node();
-            if (core.isNeeded(node)) {
+            if (isTarget(node)) {
                 isSame = matched < targets.size() && targets.get(matched++).node == node;
             }
         }
         if (!isSame || matched < targets.size()) {
             retarget(replicas.stream()
                     .map(ReplicaSet.Replica::node)
-                    .filter(core::isNeeded)
+                    .filter(this::isTarget)
                     .toList());
         }
+    }
+
+    private boolean isTarget(int node) {
+        return node == core.placement().leader() ? core.state().isDurable() : core.isNeeded(node);
     }
 
     private void retarget(List<Integer> nodes) {
@@ -217,9 +232,9 @@ final class AdmissionQueue {
                 .map(node -> former.stream()
                         .filter(each -> each.node == node)
                         .findAny()
-                        .orElseGet(() -> new Target(node, scheduler.window(node), new InFlight())))
+                        .orElseGet(() -> new Target(node, scheduler.window(node))))
                 .toList();
-        windows = targets.stream().map(Target::window).toList();
+        windows = targets.stream().map(each -> each.window).toList();
         former.removeAll(targets);
         former.forEach(each -> scheduler.release(each.window, each.inFlight.bytes()));
     }
@@ -230,32 +245,67 @@ final class AdmissionQueue {
         }
     }
 
-    /** Refuses everything if a publish has waited too long. Origins resend what they still wait for. */
     void tick(long nowNanos) {
+        targets.forEach(each -> checkProgress(each, nowNanos));
         if (marked == 0) {
             marked = waiting.size();
             markedAtNanos = nowNanos;
-        } else if (nowNanos - markedAtNanos >= WAIT_NANOS_MAX) {
-            refuseAll();
+        } else if (nowNanos - markedAtNanos >= replica.context().settings.publishDeadlineNanos()) {
+            shedMarked();
         }
     }
 
-    private void refuseAll() {
+    /**
+     * Applies the mirror deadline to a node whose full window keeps this queue waiting. Otherwise each group of queues would
+     * begin its own deadline only after the previous group had left the window.
+     */
+    private void checkProgress(Target target, long nowNanos) {
+        long stored = request == null ? -1 : scheduler.storedWhileContended(target.window);
+        if (stored < 0 || stored != target.storedBytes) {
+            target.storedBytes = stored;
+            target.storedAtNanos = nowNanos;
+        } else if (nowNanos - target.storedAtNanos >= core.mirrorDeadlineNanos()) {
+            core.proposeShrink(target.node);
+        }
+    }
+
+    /**
+     * Nacks the publishes that are past their deadline. Their origins have done so already, and are sending more. Dead
+     * letters have no deadline, so they are admitted.
+     */
+    private void shedMarked() {
         cancelRequest();
+        while (marked > 0) {
+            Object entry = remove();
+            if (entry instanceof OriginMessage.Publish publish
+                    && publish.message().origin() == null) {
+                isShedding = true;
+                leader.accept(publish);
+                isShedding = false;
+            } else {
+                scheduler.acquire(windows, cost(entry));
+                admit(entry);
+            }
+        }
+        replica.batchEnd().plan();
+    }
+
+    /** Whether the leader must refuse the publish that it is being given. */
+    boolean isShedding() {
+        return isShedding;
+    }
+
+    /** Ends the leadership's admission. Origins resend what waits here to the next leader. Idempotent. */
+    void close() {
+        sealBatch();
+        retarget(List.of());
         while (!waiting.isEmpty()) {
             Object entry = remove();
             if (entry instanceof OriginMessage.ToLeader message) {
-                core.refuse(message);
+                replica.toOrigin(new OriginMessage.NotLeader(message.channel(), message.epoch(), message.session()));
             } else {
                 admit(entry);
             }
         }
-    }
-
-    /** The leadership has ended. */
-    void close() {
-        sealBatch();
-        retarget(List.of());
-        refuseAll();
     }
 }

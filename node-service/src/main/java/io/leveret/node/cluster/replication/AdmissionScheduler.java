@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Waiting queues are served by fair queueing on bytes, so a small publish overtakes a wide fanout of large ones. A full
  * window delays only the queues that need that node.
  *
- * <p>Pure. Any thread. Bound: one request for each queue.
+ * <p>Deterministic and thread-safe. Bound: one request for each queue.
  */
 final class AdmissionScheduler {
     private static final Comparator<Request> ORDER =
@@ -26,6 +26,7 @@ final class AdmissionScheduler {
     /** The window of one node. */
     static final class Window {
         private long used;
+        private long storedBytes;
 
         /** Whether a request waits for it, which later ones must not overtake. */
         private boolean isContended;
@@ -70,7 +71,7 @@ final class AdmissionScheduler {
         return byNode.computeIfAbsent(node, key -> new Window());
     }
 
-    /** What a message takes of a window. A larger one passes one at a time, and leaves room for small ones. */
+    /** What a message takes of a window. A larger one passes one at a time, and leaves capacity for small ones. */
     long cost(long messageBytes) {
         return Math.min(messageBytes, windowBytes * 3 / 4);
     }
@@ -95,6 +96,17 @@ final class AdmissionScheduler {
         for (int i = 0; i < windows.size(); i++) {
             windows.get(i).used += bytes;
         }
+    }
+
+    /** The node has stored these bytes. */
+    synchronized void onStored(Window window, long bytes) {
+        window.storedBytes += bytes;
+        release(window, bytes);
+    }
+
+    /** How much the node has stored so far, or -1 if no request waits for its window. */
+    synchronized long storedWhileContended(Window window) {
+        return window.isContended ? window.storedBytes : -1;
     }
 
     synchronized void release(Window window, long bytes) {

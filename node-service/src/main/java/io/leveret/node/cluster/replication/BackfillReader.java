@@ -6,7 +6,9 @@ import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.LeaderSettings;
 import io.leveret.node.cluster.replication.core.MessageCopy;
 import io.leveret.node.cluster.replication.core.MirrorSession;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class BackfillReader {
     private final ReplicaParts replica;
+
+    /** By node. They are cancelled with the leadership, so that a deleted queue leaves memory during an alarm. */
+    private final Map<Integer, SyncScheduler.Permit> waiting = new HashMap<>();
 
     /** Set while the core chooses the messages for a granted read. */
     private SyncScheduler.@Nullable Permit granted;
@@ -44,15 +49,20 @@ final class BackfillReader {
         } else {
             // Consumers change the choice meanwhile. The margin keeps the permit valid.
             long reserved = Math.max(bytes, Math.min(2 * bytes, LeaderSettings.DEFAULT.syncBatchBytes()));
-            replica.context()
-                    .sync
-                    .submit(
+            SyncScheduler sync = replica.context().sync;
+            SyncScheduler.Permit replaced = waiting.put(
+                    session.node(),
+                    sync.submit(
                             new SyncScheduler.Request(link, session.missingCount(), reserved),
-                            later -> replica.executor().execute(() -> resume(core, session, later)));
+                            later -> replica.executor().execute(() -> resume(core, session, later))));
+            if (replaced != null) {
+                sync.cancel(replaced);
+            }
         }
     }
 
     private void resume(LeaderCore core, MirrorSession session, SyncScheduler.Permit permit) {
+        waiting.remove(session.node(), permit);
         granted = permit;
         try {
             if (!isClosed) {
@@ -88,5 +98,6 @@ final class BackfillReader {
 
     void close() {
         isClosed = true;
+        waiting.values().forEach(replica.context().sync::cancel);
     }
 }

@@ -185,8 +185,8 @@ public final class Leadership implements LeaderOutput, QueueEnd {
         admission.add(message);
     }
 
-    void afterPublishes(Runnable task) {
-        admission.afterPublishes(task);
+    AdmissionQueue admission() {
+        return admission;
     }
 
     void restore(RestorePage page, CompletableFuture<RestorePage.Progress> answer) {
@@ -406,6 +406,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
 
     /** The replica is out of service, and no other can lead: consumers are told. */
     void endWithoutSuccessor() {
+        admission.close(); // first, because the broken queue may throw, and the windows are shared
         queue.end(Subscriber.CancelReason.QUEUE_UNAVAILABLE);
         end();
     }
@@ -494,6 +495,11 @@ public final class Leadership implements LeaderOutput, QueueEnd {
     }
 
     @Override
+    public long backlogNanos(int node) {
+        return context.unanswered.backlogNanos(node);
+    }
+
+    @Override
     public void readForBackfill(MirrorSession session, List<LiveMessage> wanted) {
         backfill.read(core, session, wanted);
     }
@@ -501,6 +507,9 @@ public final class Leadership implements LeaderOutput, QueueEnd {
     @Override
     public @Nullable MessageId accept(Message message, @Nullable Origin origin, long floor, boolean isResent) {
 
+        if (admission.isShedding()) {
+            return null;
+        }
         restores.publishing();
         MessageId id = queue.publish(message, origin, floor, isResent);
         if (trace != null && id != null) {

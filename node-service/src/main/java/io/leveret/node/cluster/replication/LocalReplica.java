@@ -311,8 +311,26 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         if (leadership == null) {
             task.run();
         } else {
-            leadership.afterPublishes(task);
+            leadership.admission().afterPublishes(task);
         }
+    }
+
+    /** Runs a basic.get. It waits for earlier publishes only if they could change its result. Called on the executor. */
+    public void runGet(Runnable get) {
+        if (hasWaitingPublishes() && policy.queue().priorityMax() == 0 && hasReadyMessages()) {
+            get.run();
+        } else {
+            afterPublishes(get);
+        }
+    }
+
+    private boolean hasReadyMessages() {
+        return leadership != null && leadership.queue().counts().ready() > 0;
+    }
+
+    /** Called on the executor. */
+    public boolean hasWaitingPublishes() {
+        return leadership != null && !leadership.admission().isEmpty();
     }
 
     /** A message of another replica. */

@@ -39,6 +39,11 @@ record MirrorLinks(
     }
 
     @Override
+    public long backlogNanos(int node) {
+        return unanswered.backlogNanos(node);
+    }
+
+    @Override
     public boolean sharesZone(int node) {
         NodeName name = names.apply(node);
         return name != null && !EvictionRules.spansZones(store.cluster(), List.of(store.localNode(), name));

@@ -34,6 +34,10 @@ final class MirrorStreams {
     private int events;
     private int bytes;
     private boolean hasPersistent;
+
+    /** A merge does not pass the {@link AdmissionQueue}, so only the mirror's window bounds it. */
+    private boolean hasMerged;
+
     private MessageId last = MessageId.ZERO;
 
     /** The sessions that have not heard of the last commit. */
@@ -55,6 +59,7 @@ final class MirrorStreams {
         bytes += ReplicaMessageCodec.addRecord(parts, head, message);
         events++;
         last = event.id();
+        hasMerged |= event instanceof ReplicaRecord.Merged merged && !merged.isFromActive();
         hasPersistent |= message != null && message.isPersistent();
         if (message != null && context.mayShareBody(message)) {
             // A shared body can only be the end of a frame.
@@ -96,7 +101,7 @@ final class MirrorStreams {
             if (links.isBound(session.node())
                     && (events == 0
                             ? !windows.isFull(session)
-                            : windows.tryAdd(session, batch, core.isNeeded(session.node())))) {
+                            : windows.tryAdd(session, batch, !hasMerged && core.isNeeded(session.node())))) {
                 RecordWriter head = new RecordWriter(64);
                 ReplicaMessageCodec.writeEventsHead(head, core.epoch(), session.id(), core.committed(), events);
                 frame[0] = head.view();
@@ -110,5 +115,6 @@ final class MirrorStreams {
         events = 0;
         bytes = 0;
         hasPersistent = false;
+        hasMerged = false;
     }
 }

@@ -47,15 +47,15 @@ final class MirrorWindows {
     }
 
     /**
-     * Reserves room for events before they are sent.
+     * Reserves capacity for events before they are sent.
      *
-     * @param isNeeded whether commits wait for the mirror
+     * @param isAdmitted whether the admission of the events has reserved capacity on this mirror's node
      * @return false if the mirror gets nothing more in this session
      */
-    boolean tryAdd(MirrorSession session, InFlight.Batch batch, boolean isNeeded) {
+    boolean tryAdd(MirrorSession session, InFlight.Batch batch, boolean isAdmitted) {
         Window window = windows.computeIfAbsent(session.node(), node -> new Window(byNode.of(node), session));
         window.acknowledge();
-        window.isFull |= !isNeeded && window.inFlight.bytes() >= UnansweredBytes.allowed(window.all.get());
+        window.isFull |= !isAdmitted && window.inFlight.bytes() >= UnansweredBytes.allowed(window.all.get());
         if (!window.isFull) {
             window.inFlight.add(batch);
             byNode.sent(session.node(), batch.bytes(), window.all.addAndGet(batch.bytes()));

@@ -41,16 +41,15 @@ final class ReplicationService implements PeerService, PeerListener {
 
     @Override
     public void received(PeerLink link, PeerClass trafficClass, ByteBuffer in) {
-        dispatch(link, trafficClass, in, null);
+        dispatch(link, trafficClass, in, null, in.remaining());
     }
 
     @Override
-    public void receivedShared(PeerLink link, PeerClass trafficClass, ByteBuffer in, byte[] body) {
-        dispatch(link, trafficClass, in, body);
+    public void onSharedFrame(PeerLink link, PeerClass trafficClass, ByteBuffer in, byte[] body, int creditBytes) {
+        dispatch(link, trafficClass, in, body, creditBytes);
     }
 
-    private void dispatch(PeerLink link, PeerClass trafficClass, ByteBuffer in, byte @Nullable [] body) {
-        int bytes = in.remaining();
+    private void dispatch(PeerLink link, PeerClass trafficClass, ByteBuffer in, byte @Nullable [] body, int bytes) {
         long incarnation = in.getLong();
         int node = context.numbers().number(link.peer());
         LocalReplica replica = node == NodeNumbers.UNKNOWN ? null : receiver(incarnation, link, node, in, body);

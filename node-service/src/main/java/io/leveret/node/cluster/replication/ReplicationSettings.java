@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
  * @param tickNanos the interval at which replicas check their time-outs
  * @param faultPauseNanos how long a replica stays out of service after a fault; each further fault doubles it
  * @param autoDeleteGraceNanos how long an auto-delete queue waits for its consumers after a switchover, a promotion or a pause
+ * @param publishDeadlineNanos after this time an origin nacks a publish
  */
 public record ReplicationSettings(
         long mirrorDeadlineNanos,
@@ -19,7 +20,8 @@ public record ReplicationSettings(
         long bodyBytesMax,
         long tickNanos,
         long faultPauseNanos,
-        long autoDeleteGraceNanos) {
+        long autoDeleteGraceNanos,
+        long publishDeadlineNanos) {
     /** The defaults, for the heap of this process. */
     public static ReplicationSettings standard() {
         return new ReplicationSettings(
@@ -28,6 +30,7 @@ public record ReplicationSettings(
                 HeapShare.QUEUED_BODIES.bytes(),
                 TimeUnit.MILLISECONDS.toNanos(500),
                 TimeUnit.SECONDS.toNanos(1),
-                TimeUnit.SECONDS.toNanos(60));
+                TimeUnit.SECONDS.toNanos(60),
+                TimeUnit.SECONDS.toNanos(20));
     }
 }

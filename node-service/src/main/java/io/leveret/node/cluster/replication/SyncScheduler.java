@@ -5,7 +5,7 @@ import io.leveret.node.cluster.peer.PeerLink;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.PriorityQueue;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
  * gets only while its link has credit to spare. The replica that lacks the fewest messages goes first, so queues come into
  * sync one after the other, and a long backlog does not delay short ones.
  *
- * <p>Any thread. Bound: {@link #READS_MAX} reads of {@link #BYTES_MAX} together, or a single larger message.
+ * <p>Thread-safe. Bound: {@link #MAX_READS} reads totalling {@link #MAX_BYTES}, or a single larger message.
  */
 final class SyncScheduler {
     /** The priority of a merge. It goes first, and ignores alarms, because its messages exist nowhere else. */
     static final long MERGE = -1;
 
-    static final int READS_MAX = 8;
-    static final long BYTES_MAX = 4 << 20;
+    static final int MAX_READS = 8;
+    static final long MAX_BYTES = 4 << 20;
 
     private static final Comparator<Permit> ORDER =
             Comparator.<Permit>comparingLong(each -> each.request.missing()).thenComparingLong(each -> each.sequence);
@@ -54,17 +54,31 @@ final class SyncScheduler {
         }
     }
 
-    private final Map<PeerLink, PriorityQueue<Permit>> waiting = new HashMap<>();
+    private final Map<PeerLink, TreeSet<Permit>> waiting = new HashMap<>();
     private long nextSequence;
     private int reads;
     private long bytes;
     private boolean isBackfillPaused;
 
     /** @param onGranted runs on any thread while the scheduler is locked, so it may only hand the permit over */
-    synchronized void submit(Request request, Consumer<Permit> onGranted) {
-        waiting.computeIfAbsent(request.link(), link -> new PriorityQueue<>(ORDER))
-                .add(new Permit(request, onGranted));
+    synchronized Permit submit(Request request, Consumer<Permit> onGranted) {
+        Permit permit = new Permit(request, onGranted);
+        waiting.computeIfAbsent(request.link(), link -> new TreeSet<>(ORDER)).add(permit);
         dispatch();
+        return permit;
+    }
+
+    /** Withdraws a permit that still waits. One that was granted reaches its callback as usual. */
+    synchronized void cancel(Permit permit) {
+        remove(permit);
+        dispatch();
+    }
+
+    private void remove(Permit permit) {
+        waiting.computeIfPresent(permit.request.link(), (link, queue) -> {
+            queue.remove(permit);
+            return queue.isEmpty() ? null : queue;
+        });
     }
 
     /** A memory or disk alarm began or ended. */
@@ -75,26 +89,22 @@ final class SyncScheduler {
 
     /** Grants what fits. Call it when a link has credit again, or has ended. */
     synchronized void dispatch() {
-        for (PriorityQueue<Permit> queue = next(); queue != null; queue = next()) {
-            Permit first = queue.element();
-            if (reads > 0 && (reads >= READS_MAX || bytes + first.bytes() > BYTES_MAX)) {
+        for (TreeSet<Permit> queue = next(); queue != null; queue = next()) {
+            Permit first = queue.first();
+            if (reads > 0 && (reads >= MAX_READS || bytes + first.bytes() > MAX_BYTES)) {
                 return;
             }
-            queue.remove();
-            if (queue.isEmpty()) {
-                waiting.remove(first.request.link());
-            }
+            remove(first);
             reads++;
             bytes += first.bytes();
             first.onGranted.accept(first);
         }
     }
 
-    private @Nullable PriorityQueue<Permit> next() {
-        PriorityQueue<Permit> best = null;
-        for (PriorityQueue<Permit> each : waiting.values()) {
-            if (isReady(each.element().request)
-                    && (best == null || ORDER.compare(each.element(), best.element()) < 0)) {
+    private @Nullable TreeSet<Permit> next() {
+        TreeSet<Permit> best = null;
+        for (TreeSet<Permit> each : waiting.values()) {
+            if (isReady(each.first().request) && (best == null || ORDER.compare(each.first(), best.first()) < 0)) {
                 best = each;
             }
         }

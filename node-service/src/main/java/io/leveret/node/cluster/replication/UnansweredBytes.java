@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 
 /**
  * How many bytes of events each other node has got from all leaders here, and not stored. So that a mirror which is
- * catching up leaves room for the others, it may use no more than what is free: one slow mirror gets half of the window,
+ * catching up leaves capacity for the others, it may use no more than what is free: one slow mirror gets half of the window,
  * two get a third each. Any thread.
  */
 final class UnansweredBytes {
@@ -22,6 +22,9 @@ final class UnansweredBytes {
     private static final long BUSY_BYTES_MIN = 512 << 10;
     /** 25 MB per second. */
     private static final long NANOS_PER_BYTE = 40;
+
+    /** 8 MB per second: a disk that other leaders and clients write to as well. */
+    private static final long SLOW_NANOS_PER_BYTE = 125;
 
     private final ConcurrentHashMap<Integer, AtomicLong> byNode = new ConcurrentHashMap<>();
 
@@ -47,6 +50,11 @@ final class UnansweredBytes {
     boolean isBusy(int node) {
         Long until = busyUntil.get(node);
         return until != null && until - clock.getAsLong() > BUSY_BYTES_MIN * NANOS_PER_BYTE;
+    }
+
+    long backlogNanos(int node) {
+        long bytes = of(node).get();
+        return bytes < BUSY_BYTES_MIN ? 0 : bytes * SLOW_NANOS_PER_BYTE;
     }
 
     /** The count of one node. */

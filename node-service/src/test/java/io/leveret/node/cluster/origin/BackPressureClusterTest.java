@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueCounts;
+import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.peer.LinkProbe;
 import io.leveret.node.cluster.peer.PeerClass;
@@ -12,6 +14,7 @@ import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.runtime.HeapShare;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -102,6 +105,81 @@ class BackPressureClusterTest {
         TestSubscriber consumer = cluster.node("b").subscriber("q39", 0).start(10);
         await().until(() -> consumer.deliveries.size() == 2);
         assertThat(consumer.bodies()).containsExactly("x".repeat(BODY_BYTES), "y".repeat(BODY_BYTES));
+    }
+
+    @Test
+    void copiesThatWaitAtTheLeaderKeepTheirLinkCredit() {
+        cluster.node("b").diskHangs(true);
+        List<TestPublisher> publishers = fanOut("c", message('x'), message('y'), message('z'));
+        PeerLink link = cluster.link("a", "c");
+
+        await().until(() -> LinkProbe.receivedBytes(link) > RemotePublishes.MAX_WAITING_BYTES + 16 * BODY_BYTES);
+        await().during(Duration.ofSeconds(1)).until(() -> LinkProbe.waitingBytes(cluster.link("c", "a")) > 0);
+
+        cluster.node("b").diskHangs(false);
+        awaitConfirms(publishers, 3);
+    }
+
+    @Test
+    void aGetDoesNotWaitForPublishesBehindAReadyMessage() {
+        awaitConfirms(fanOut("a", ClusterFixture.message("first", true)), 1);
+        cluster.node("b").diskHangs(true);
+        fanOut("a", message('x'), message('y'));
+        await().until(() -> heldBytes("a") > QUEUES.size() * (long) BODY_BYTES);
+        TestSubscriber getter = cluster.node("c")
+                .subscriber("q39", 0)
+                .start(new SubscriptionOptions("id", "tag", true, false, 0, true, Map.of()));
+
+        QueueHandle queue = cluster.node("c").queue("q39");
+        getter.executor().execute(() -> queue.get(getter.subscription()));
+
+        await().atMost(Duration.ofSeconds(15)).until(() -> getter.bodies().equals(List.of("first")));
+        cluster.node("b").diskHangs(false);
+    }
+
+    @Test
+    void publishesPastTheirDeadlineAreNotKept() throws IOException {
+        cluster.publishDeadlineMillis = 500;
+        cluster.kill("a");
+        cluster.start("a");
+        cluster.declare("late", "a", "b");
+        cluster.awaitHeld(0, "late", "a", "b");
+        cluster.node("b").diskHangs(true);
+        TestPublisher publisher = cluster.node("a").publisher("late", 0);
+        Message message = message('x');
+        publisher.executor().execute(() -> IntStream.range(0, 40).forEach(i -> publisher.publishOne(message)));
+
+        await().until(() -> publisher.refused.size() == 40);
+
+        assertThat(cluster.node("a")
+                                .queue("late")
+                                .counts()
+                                .toCompletableFuture()
+                                .join()
+                                .ready()
+                        * BODY_BYTES)
+                .isLessThan(WINDOW_BYTES);
+        cluster.node("b").diskHangs(false);
+    }
+
+    @Test
+    void aMirrorThatIsCatchingUpGetsNoMoreThanItsDiskTakes() throws IOException {
+        cluster.enable(Feature.SHARED_BODIES);
+        cluster.kill("b");
+        awaitConfirms(fanOut("a", ClusterFixture.message("missing", true)), 1);
+        cluster.node("a").replicas.pauseBackfill(true);
+        cluster.start("b");
+        await().until(() -> QUEUES.stream().allMatch(this::isSynchronising));
+        cluster.node("b").diskHangs(true);
+
+        for (char letter = 'a'; letter < 'f'; letter++) {
+            awaitConfirms(fanOut("a", message(letter).shared()), 1);
+        }
+
+        assertThat(heldBytes("b")).isLessThan(4 * WINDOW_BYTES);
+        cluster.node("b").diskHangs(false);
+        cluster.node("a").replicas.pauseBackfill(false);
+        QUEUES.forEach(each -> cluster.awaitInSync(each, "a", "b"));
     }
 
     @Test

@@ -188,7 +188,8 @@ final class ClusterFixture implements AutoCloseable {
                             bodyBytesMax,
                             TimeUnit.MILLISECONDS.toNanos(tickMillis),
                             TimeUnit.MILLISECONDS.toNanos(FAULT_PAUSE_MILLIS),
-                            AUTO_DELETE_GRACE.toNanos()),
+                            AUTO_DELETE_GRACE.toNanos(),
+                            TimeUnit.MILLISECONDS.toNanos(publishDeadlineMillis)),
                     NodeRole.BROKER));
             replicas.recover();
             directory = new ClusterQueueDirectory(new ClusterQueueDirectory.Dependencies(

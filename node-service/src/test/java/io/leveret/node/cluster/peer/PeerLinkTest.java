@@ -319,7 +319,8 @@ class PeerLinkTest {
             public void received(PeerLink link, PeerClass trafficClass, ByteBuffer payload) {}
 
             @Override
-            public void receivedShared(PeerLink link, PeerClass trafficClass, ByteBuffer payload, byte[] body) {
+            public void onSharedFrame(
+                    PeerLink link, PeerClass trafficClass, ByteBuffer payload, byte[] body, int creditBytes) {
                 matches.add(Arrays.equals(body, bodies[payload.get()]));
             }
         });

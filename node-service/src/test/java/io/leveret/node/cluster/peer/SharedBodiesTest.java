@@ -22,7 +22,7 @@ class SharedBodiesTest {
     }
 
     private int select(byte[] body) {
-        return bodies.select(PeerClass.CLIENT, body, this::write);
+        return bodies.select(body, this::write);
     }
 
     @Test
@@ -37,10 +37,10 @@ class SharedBodiesTest {
 
         assertThat(frames)
                 .containsExactly(
-                        "01" + "0000000000000000" + "0000000000000000" + "0708",
-                        "01" + "0000000000000000" + "0000000000000001" + "09",
-                        "01" + "0000000000000000" + "0000000000000000",
-                        "00" + "0000000000000002" + "0000000000000002");
+                        "0000000000000000" + "0000000000000000" + "0708",
+                        "0000000000000000" + "0000000000000001" + "09",
+                        "0000000000000000" + "0000000000000000",
+                        "0000000000000002" + "0000000000000002");
         assertThat(select(first)).isEqualTo(2);
     }
 

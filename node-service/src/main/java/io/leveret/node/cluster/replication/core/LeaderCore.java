@@ -191,7 +191,7 @@ public final class LeaderCore implements QueueLog {
      * Refuses a message and ends its session, or a later publish of the session could be accepted before this one. The
      * origin keeps what is unanswered, and tries again.
      */
-    public void refuse(OriginMessage.ToLeader message) {
+    void refuse(OriginMessage.ToLeader message) {
         ChannelKey key = message.channel();
         OriginChannel channel = origins.get(key);
         if (channel != null && channel.session == message.session()) {
@@ -383,21 +383,36 @@ public final class LeaderCore implements QueueLog {
         if (!placement.isOpened()) {
             metadata.proposeOpen(epoch);
         }
-        inSync.sample(nowNanos, state.end(), settings.mirrorDeadlineNanos());
+        long deadline = mirrorDeadlineNanos();
+        inSync.sample(nowNanos, state.end(), deadline);
         awaitedJoins.tick(nowNanos, settings.mirrorDeadlineNanos());
         boolean isWaiting = isWaiting();
         for (ReplicaSet.Replica each : placement.replicas()) {
-            if (each.node() != self
-                    && each.isInSync()
-                    && inSync.isLate(each.node(), nowNanos, settings.mirrorDeadlineNanos(), isWaiting)) {
-                metadata.proposeShrink(each.node(), epoch);
-                inSync.shrinkProposed(each.node());
+            if (each.node() != self && each.isInSync() && inSync.isLate(each.node(), nowNanos, deadline, isWaiting)) {
+                proposeShrink(each.node());
             }
         }
         mirrors.tick();
         mirrors.thaw();
         sources.forgetDeleted();
         advance();
+    }
+
+    /** The configured deadline, or longer while a very large message is on its way to a mirror's node. */
+    public long mirrorDeadlineNanos() {
+        long deadline = settings.mirrorDeadlineNanos();
+        for (MirrorSession each : inSync.streams()) {
+            deadline = Math.max(deadline, output.backlogNanos(each.node()));
+        }
+        return deadline;
+    }
+
+    /** Proposes that a late mirror leaves the in-sync set, if it is in it. */
+    public void proposeShrink(int node) {
+        if (node != self && inSync.placement().isInSync(node)) {
+            metadata.proposeShrink(node, epoch);
+            inSync.shrinkProposed(node);
+        }
     }
 
     /** From now on lagging mirrors are evicted before their deadline. */

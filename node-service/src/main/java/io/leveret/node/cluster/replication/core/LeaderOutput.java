@@ -45,6 +45,11 @@ public interface LeaderOutput extends ReplicaOutput {
      */
     void settle(RunSet ids);
 
+    /** See {@link MirrorNodes#backlogNanos}. */
+    default long backlogNanos(int node) {
+        return 0;
+    }
+
     /** Whether a queue with this incarnation existed and was deleted. */
     boolean isDeleted(long otherIncarnation);
 

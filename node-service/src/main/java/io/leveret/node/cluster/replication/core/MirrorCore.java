@@ -44,6 +44,9 @@ public final class MirrorCore {
     private final Consumer<LiveMessage> released;
 
     private long hello;
+
+    /** After {@link ReplicaMessage.Ended}: how many records must be on disk before the next Hello. Otherwise -1. */
+    private long helloAfterRecords = -1;
     /** How many Hellos were sent since the last session, and how many ticks remain until the next Hello. */
     private int unheard;
 
@@ -159,7 +162,7 @@ public final class MirrorCore {
      * counts, so the mirror must at some time wait longer than an answer takes.
      */
     public void tick() {
-        if (session == null && --ticksToWait <= 0) {
+        if (session == null && helloAfterRecords < 0 && --ticksToWait <= 0) {
             ticksToWait = Math.min(TICKS_TO_WAIT_MAX, 1 << unheard);
             sayHello();
         }
@@ -171,6 +174,7 @@ public final class MirrorCore {
     }
 
     private void sayHello() {
+        helloAfterRecords = -1;
         if (!isConnected || leader == ReplicaSet.NOBODY) {
             return;
         }
@@ -283,7 +287,8 @@ public final class MirrorCore {
             bring(want);
         } else if (message instanceof ReplicaMessage.Ended) {
             endSession();
-            sayHello();
+            // Otherwise the leader would send its next window before the disk has taken the last one.
+            helloAfterRecords = state.appendedCount();
         }
     }
 
@@ -426,6 +431,9 @@ public final class MirrorCore {
 
     /** Answers the leader, if anything has changed since the last answer. */
     public void flush() {
+        if (helloAfterRecords >= 0 && state.durableCount() >= helloAfterRecords) {
+            sayHello();
+        }
         if (session == null || !isStreaming) {
             return;
         }

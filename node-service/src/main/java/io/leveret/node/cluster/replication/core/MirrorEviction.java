@@ -104,7 +104,8 @@ public final class MirrorEviction {
         boolean isSilent =
                 behind.checks >= CHECKS_PER_LAG + distance && behind.silentChecks >= CHECKS_OF_SILENCE + distance;
         // A mirror without a session may only be late with the metadata of a new queue or leader.
-        boolean isSlow = hasSession && behind.checks >= SLOW_FACTOR * CHECKS_PER_LAG + distance;
+        boolean isSlow = hasSession
+                && behind.checks >= SLOW_FACTOR * CHECKS_PER_LAG + distance + nodes.backlogNanos(node) / checkNanos();
         if (isSilent || isSlow) {
             evict(node, contact);
         }

@@ -18,6 +18,11 @@ public interface MirrorNodes {
     @Nullable
     Contact probe(int node);
 
+    /** How long a slow disk needs for what this node has sent to that one. Lag up to this is not the mirror's doing. */
+    default long backlogNanos(int node) {
+        return 0;
+    }
+
     /** Whether the node is in the same zone as this one. A node without a zone shares none. */
     boolean sharesZone(int node);
 

@@ -34,7 +34,7 @@ public final class ReplicaMessageCodec {
     private static final int ANSWER = 12;
     private static final int ENDED = 13;
 
-    private static final int VARINT_BYTES_MAX = 10;
+    private static final int MAX_VARINT_BYTES = 10;
 
     private ReplicaMessageCodec() {}
 
@@ -76,7 +76,7 @@ public final class ReplicaMessageCodec {
     public static int addRecord(List<ByteBuffer> parts, ByteBuffer head, @Nullable Message message) {
         int headBytes = head.remaining() + (message == null ? 0 : message.header().length);
         int size = headBytes + (message == null ? 0 : message.body().length);
-        RecordWriter start = new RecordWriter(VARINT_BYTES_MAX + headBytes);
+        RecordWriter start = new RecordWriter(MAX_VARINT_BYTES + headBytes);
         start.putVar(size);
         start.putBuffer(head);
         if (message == null) {
