@@ -45,6 +45,10 @@ public final class MessagePool {
         /** Publishes that wait for an unresponsive queue or a slow client: see {@link #fitsIntoStalled}. */
         STALLED(8, 32L << 20),
         TRANSACTIONS(2),
+        /** To consumers, from before a body is read until the socket has accepted it. */
+        DELIVERIES(2),
+        /** Dead letters and delayed messages, until their targets have them. */
+        DEAD_LETTERS(4),
         BRIDGES(2),
         /** Moves, restores, and the replication links of passive vhosts. */
         JOBS(2),

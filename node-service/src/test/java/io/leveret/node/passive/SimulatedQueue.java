@@ -8,8 +8,8 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.Origin;
 import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.queue.BodyReader;
+import io.leveret.node.broker.queue.DeliveryMemory;
 import io.leveret.node.broker.queue.LiveMessage;
-import io.leveret.node.broker.queue.MemoryBudget;
 import io.leveret.node.broker.queue.QueueEnd;
 import io.leveret.node.broker.queue.QueueLeader;
 import io.leveret.node.broker.queue.QueueSettings;
@@ -78,7 +78,7 @@ final class SimulatedQueue implements LeaderOutput, MetadataProposals, QueueEnd 
                             state.queue(),
                             core::append,
                             this::read,
-                            new MemoryBudget(Long.MAX_VALUE),
+                            DeliveryMemory.standalone(),
                             (id, message, why, committed) ->
                                     deadLetters.add(new DeadLetter(body(message), () -> inBatch(committed))),
                             state.end(),

@@ -7,8 +7,8 @@ import io.leveret.node.broker.message.Origin;
 import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.queue.BodyReader;
 import io.leveret.node.broker.queue.DeadLetterSink;
+import io.leveret.node.broker.queue.DeliveryMemory;
 import io.leveret.node.broker.queue.LiveMessage;
-import io.leveret.node.broker.queue.MemoryBudget;
 import io.leveret.node.broker.queue.QueueEnd;
 import io.leveret.node.broker.queue.QueueEvent;
 import io.leveret.node.broker.queue.QueueLeader;
@@ -126,7 +126,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
                         state.queue(),
                         event -> append(core, event),
                         this,
-                        new MemoryBudget(Long.MAX_VALUE),
+                        DeliveryMemory.standalone(),
                         node.cluster.deadLetters == null
                                 ? DeadLetterSink.NONE
                                 : node.cluster.deadLetters.sink(this, next.epoch()),

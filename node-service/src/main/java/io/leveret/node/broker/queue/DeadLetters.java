@@ -4,6 +4,8 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.message.RunSetBuilder;
+import io.leveret.node.runtime.MessagePool;
+import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * waiting ─(body in memory or read back)─► in flight ─committed─► Settled(dead-lettered) ─committed─► targets forget
  * </pre>
  *
- * Bounds: in flight ≤ {@link #IN_FLIGHT_MAX}; expiry and max-length pause at {@link #WAITING_MAX}; deliveries pause at
+ * Bounds: in flight ≤ {@link #IN_FLIGHT_MAX}, and what the {@link MessagePool} grants before a body is read or sent;
+ * expiry and max-length pause at {@link #WAITING_MAX}; deliveries pause at
  * {@link #REJECTED_MAX}, which is reached when consumers reject everything.
  */
 final class DeadLetters {
@@ -31,6 +34,11 @@ final class DeadLetters {
      */
     static final int REFUSED_MAX = 4096;
 
+    /** A queue may always have one dead letter of this size in flight, even if unavailable targets block the pool. */
+    private static final int ASSURED_BYTES = 4 << 10;
+
+    private final SerialExecutor executor;
+    private final MessagePool.Share memory;
     private final LiveMessages live;
     private final BodyReader reader;
     private final DeadLetterSink sink;
@@ -41,6 +49,10 @@ final class DeadLetters {
     private final ArrayDeque<Left> left = new ArrayDeque<>();
     private int inFlight;
     private int inFlightRefused;
+    /** The bytes of the claim for the first waiting message; 0 without one. */
+    private long claimedBytes;
+
+    private boolean isClaimPending;
     private boolean isReading;
     private boolean isClosed;
     /** All messages before this one have left the queue, and that is committed. */
@@ -52,15 +64,27 @@ final class DeadLetters {
 
     private record Leaving(MessageId id, QueueEvent.Reason why) {}
 
+    /** A message for which so many bytes are reserved. */
+    private record Reserved(Leaving leaving, long bytes) {}
+
     /** Dead letters whose settles are committed with this event. */
     private record Left(MessageId event, RunSet deadLetters) {}
 
     /**
      * Creates an empty set of dead letters.
      *
-     * @param goOn called when a dead letter was committed or read from disk
+     * @param goOn called when a dead letter was committed or read from disk, or memory was granted
      */
-    DeadLetters(LiveMessages live, BodyReader reader, DeadLetterSink sink, SettleBatch settled, Runnable goOn) {
+    DeadLetters(
+            SerialExecutor executor,
+            LiveMessages live,
+            BodyReader reader,
+            DeadLetterSink sink,
+            MessagePool pool,
+            SettleBatch settled,
+            Runnable goOn) {
+        this.executor = executor;
+        this.memory = pool.share(MessagePool.Use.DEAD_LETTERS);
         this.live = live;
         this.reader = reader;
         this.sink = sink;
@@ -93,60 +117,112 @@ final class DeadLetters {
 
     /** Sends a refused publish to the dead-letter exchange. */
     void rejected(Message message) {
-        if (inFlightRefused < REFUSED_MAX) {
+        int bytes = message.memoryBytes();
+        if (inFlightRefused < REFUSED_MAX && (memory.takeOrRefuse(bytes, true) || tryReserve(bytes))) {
             inFlightRefused++;
-            sink.deadLetter(null, message, QueueEvent.Reason.OVERFLOW, () -> inFlightRefused--);
+            sink.deadLetter(null, message, QueueEvent.Reason.OVERFLOW, () -> {
+                inFlightRefused--;
+                memory.release(bytes);
+            });
         }
     }
 
     /** Sends waiting messages in their order, as far as the bounds allow. */
     void send() {
-        List<Leaving> batch = new ArrayList<>();
+        List<Reserved> batch = new ArrayList<>();
         List<BodyReader.Request> requests = new ArrayList<>();
         while (!isReading && !isClosed && !waiting.isEmpty() && inFlight + batch.size() < IN_FLIGHT_MAX) {
-            Leaving next = waiting.remove();
-            LiveMessage entry = live.get(next.id());
+            LiveMessage entry = live.get(waiting.element().id());
             if (entry == null) {
+                waiting.remove();
                 continue;
             }
+            long bytes = (long) LiveMessage.ESTIMATED_OVERHEAD_BYTES + entry.bytes();
+            if (!(inFlight + batch.size() > 0 ? tryReserve(bytes) : claim(bytes))) {
+                break;
+            }
+
+            Reserved next = new Reserved(waiting.remove(), bytes);
             Message message = entry.message();
             if (message != null && requests.isEmpty()) {
                 fly(next, message);
             } else {
                 batch.add(next);
-                requests.add(new BodyReader.Request(next.id(), entry.position()));
+                requests.add(new BodyReader.Request(entry.id(), entry.position()));
             }
         }
+        if (claimedBytes > 0 && !isClaimPending) {
+            memory.release(claimedBytes); // its message has left the queue
+            claimedBytes = 0;
+        }
+
         if (!batch.isEmpty()) {
             isReading = true;
             reader.read(requests, messages -> completed(batch, messages));
         }
     }
 
-    private void completed(List<Leaving> batch, List<@Nullable Message> messages) {
+    private boolean tryReserve(long bytes) {
+        boolean fits = !isClaimPending && memory.fits(bytes);
+        if (fits) {
+            memory.take(bytes);
+        }
+        return fits;
+    }
+
+    /** Reserves memory for a message while no other is in flight. After false, {@link #goOn} runs when it is granted. */
+    private boolean claim(long bytes) {
+        if (claimedBytes == 0) {
+            // The pool never refuses a holder its first small message, which is no bound with thousands of queues.
+            claimedBytes = bytes <= ASSURED_BYTES ? bytes : Math.max(bytes, MessagePool.SMALL_BYTES + 1);
+            isClaimPending = !memory.claim(claimedBytes, () -> executor.execute(this::onClaimGranted));
+        }
+        if (isClaimPending) {
+            return false;
+        }
+        if (claimedBytes > bytes) {
+            memory.release(claimedBytes - bytes);
+        } else if (claimedBytes < bytes) {
+            memory.take(bytes - claimedBytes);
+        }
+        claimedBytes = 0;
+        return true;
+    }
+
+    private void onClaimGranted() {
+        isClaimPending = false;
+        goOn.run();
+    }
+
+    private void completed(List<Reserved> batch, List<@Nullable Message> messages) {
         isReading = false;
         if (isClosed) {
             return;
         }
+
         for (int i = 0; i < batch.size(); i++) {
-            LiveMessage entry = live.get(batch.get(i).id());
+            Reserved each = batch.get(i);
+            LiveMessage entry = live.get(each.leaving().id());
             Message message = entry != null && entry.message() != null ? entry.message() : messages.get(i);
             if (message != null) {
-                fly(batch.get(i), message);
+                fly(each, message);
             } else {
-                waiting.add(batch.get(i));
+                memory.release(each.bytes());
+                waiting.add(each.leaving());
             }
         }
         goOn.run();
     }
 
-    private void fly(Leaving leaving, Message message) {
+    private void fly(Reserved letter, Message message) {
         inFlight++;
-        sink.deadLetter(leaving.id(), message, leaving.why(), () -> committed(leaving.id()));
+        MessageId id = letter.leaving().id();
+        sink.deadLetter(id, message, letter.leaving().why(), () -> committed(id, letter.bytes()));
     }
 
-    private void committed(MessageId id) {
+    private void committed(MessageId id, long reservedBytes) {
         if (!isClosed) {
+            memory.release(reservedBytes);
             inFlight--;
             settled.add(id.epoch(), id.index(), QueueEvent.Reason.DEAD_LETTERED);
             settling.add(id.epoch(), id.index());
@@ -206,6 +282,7 @@ final class DeadLetters {
 
     void close() {
         isClosed = true;
+        memory.close();
         sink.close();
     }
 

@@ -21,6 +21,8 @@ final class DeliveryBatch implements Runnable {
     private @Nullable LongList ids;
 
     private long bytes;
+    /** The part of the bytes that has a reservation in {@link DeliveryMemory}. */
+    long reservedBytes;
 
     /**
      * Creates an empty batch.

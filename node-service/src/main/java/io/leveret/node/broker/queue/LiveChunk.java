@@ -213,6 +213,14 @@ final class LiveChunk {
         return headers == null ? 0 : headers[slot];
     }
 
+    /** The {@link Message#memoryBytes} of the message, or an estimate while it is on disk. */
+    int memoryBytes(int slot) {
+        Message message = message(slot);
+        return message == null
+                ? LiveMessage.ESTIMATED_OVERHEAD_BYTES + headerBytes(slot) + bodyBytes(slot)
+                : message.memoryBytes();
+    }
+
     int priority(int slot) {
         return priorities == null ? 0 : priorities[slot] & 0xff;
     }

@@ -27,6 +27,8 @@ public record LiveMessage(
         @Nullable Message message) {
 
     static final int LONG_HEADER_BYTES = 1024;
+    /** The memory of a typical message besides its body and long properties. */
+    static final int ESTIMATED_OVERHEAD_BYTES = 256;
     /** The message is not in the journal yet, so its body must stay in memory. */
     public static final long NO_POSITION = 0;
     /** The message has no deadline. */

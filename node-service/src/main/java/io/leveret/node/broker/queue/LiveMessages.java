@@ -36,6 +36,8 @@ public final class LiveMessages {
     private final PriorityCounts readyByPriority = new PriorityCounts();
     private long resident;
     private long residentBytes;
+    private int readBack;
+    private long readBackBytes;
 
     /**
      * Adds a message at its place, as ready.
@@ -114,8 +116,7 @@ public final class LiveMessages {
         }
         Message message = entry.message();
         if (message != null) {
-            resident--;
-            residentBytes -= message.memoryBytes();
+            unload(chunk, slot, message);
         }
         chunk.clear(slot);
         chunk.live--;
@@ -301,10 +302,20 @@ public final class LiveMessages {
         }
         if (message != null) {
             chunk.detach(slot);
-            resident--;
-            residentBytes -= message.memoryBytes();
+            unload(chunk, slot, message);
         }
         return true;
+    }
+
+    /** Updates the counters for a body that leaves memory. */
+    private void unload(LiveChunk chunk, int slot, Message message) {
+        resident--;
+        residentBytes -= message.memoryBytes();
+        if (chunk.has(slot, LiveMessage.READ_BACK)) {
+            chunk.lower(slot, LiveMessage.READ_BACK);
+            readBack--;
+            readBackBytes -= message.memoryBytes();
+        }
     }
 
     /** Marks all messages with these ids as delivered before. */
@@ -462,11 +473,30 @@ public final class LiveMessages {
             return false;
         }
         chunks.chunk(place).raise(ChunkList.slot(place), LiveMessage.READ_BACK);
+        readBack++;
+        readBackBytes += message.memoryBytes();
         return attach(id, message);
+    }
+
+    /** Whether the body is in memory because of {@link #attachForDelivery}. */
+    boolean isReadBack(MessageId id) {
+        long place = chunks.locate(id.epoch(), id.index());
+        return place != ChunkList.NOWHERE && chunks.chunk(place).has(ChunkList.slot(place), LiveMessage.READ_BACK);
+    }
+
+    int readBackCount() {
+        return readBack;
+    }
+
+    /** The part of {@link #residentBytes} that was read for deliveries. */
+    long readBackBytes() {
+        return readBackBytes;
     }
 
     /** Makes all messages ready at the start of a leadership. */
     void putAllBack() {
+        readBack = 0;
+        readBackBytes = 0;
         MessageCursor cursor = new MessageCursor();
         while (find(cursor)) {
             LiveChunk chunk = chunks.at(cursor.chunk);

@@ -156,6 +156,12 @@ final class MessageRemoval {
                 && !seen.isBefore(ready.first());
     }
 
+    /** Whether the first message expires or is dropped unless this turn delivers it. */
+    boolean isHeadLeaving() {
+        return ready.deadline() <= clock.currentTimeMillis()
+                || (mayDropHead() && !settings.allows(ready.count(), ready.bytes()));
+    }
+
     /** With at-least-once dead-lettering, messages are dropped no faster than the targets accept them. */
     boolean mayDropHead() {
         return settings.overflow() == QueueSettings.Overflow.DROP_HEAD

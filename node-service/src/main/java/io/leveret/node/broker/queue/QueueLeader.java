@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The leader handles publishes and settlements as they arrive. It delivers in turns, each at the end of the batch
  * that made deliveries possible. A turn has at most {@link #TURN_DELIVERIES_MAX} deliveries; the next one starts after
- * other work of the executor. Messages are delivered in the order of their ids. A message that is not in memory stops
- * the turn until it was read.
+ * other work of the executor. Messages are delivered in the order of their ids. A message stops the turn
+ * while it waits for {@link ReadAhead}.
  *
  * <p>All methods are called on the queue's executor.
  */
@@ -77,7 +77,7 @@ public final class QueueLeader {
             QueueState state,
             QueueLog log,
             BodyReader reader,
-            MemoryBudget budget,
+            DeliveryMemory memory,
             DeadLetterSink deadLetters,
             MessageId inherited,
             @Nullable RunSet delivered,
@@ -91,9 +91,16 @@ public final class QueueLeader {
         log = dependencies.log();
         end = dependencies.end();
         ready = new ReadySet(live, dependencies.inherited(), dependencies.delivered());
-        readAhead = new ReadAhead(executor, live, dependencies.reader(), dependencies.budget(), this::planTurn);
+        readAhead = new ReadAhead(executor, live, dependencies.reader(), dependencies.memory(), this::planTurn);
         settled = new SettleBatch(log);
-        deadLetters = new DeadLetters(live, dependencies.reader(), dependencies.deadLetters(), settled, this::planTurn);
+        deadLetters = new DeadLetters(
+                executor,
+                live,
+                dependencies.reader(),
+                dependencies.deadLetters(),
+                dependencies.memory().pool(),
+                settled,
+                this::planTurn);
         departures = new MessageRemoval(executor, clock, ready, settled, deadLetters, settings, this::planTurn);
         lastPublished = dependencies.inherited();
         consumers = new Consumers(settings.isSingleActive());
@@ -217,23 +224,34 @@ public final class QueueLeader {
 
     private void serveGets() {
         departures.expire(true);
-        while (!gets.isEmpty()) {
-            SubscriptionState subscription = gets.element().subscription();
-            if (subscription.isOpen() && ready.hasFirst() && !departures.isHeadExpired()) {
-                Message message = ready.message();
-                if (message == null) {
-                    readAhead.need(ready.first());
-                    return;
-                }
+        for (PendingGet get = nextGet(); get != null; get = nextGet()) {
+            if (!get.subscription().isOpen() || !ready.hasFirst() || departures.isHeadExpired()) {
+                gets.remove(get);
+                get.answer(-1);
+                continue;
+            }
+            Message message = acquireFirst();
+            if (message == null) {
+                return;
+            }
+            gets.remove(get);
+            deliverFirst(get.subscription(), message);
+            departures.expire(true);
+            get.answer(ready.count());
+        }
+    }
 
-                PendingGet get = gets.remove();
-                deliverFirst(subscription, message);
-                departures.expire(true);
-                get.answer(ready.count());
-            } else {
-                gets.remove().answer(-1);
+    /** The oldest get that can be answered. One that would add a message to a full link waits, and the others pass it. */
+    private @Nullable PendingGet nextGet() {
+        for (PendingGet each : gets) {
+            SubscriptionState subscription = each.subscription();
+            if (!subscription.isOpen()
+                    || ready.count() == 0
+                    || subscription.subscriber().isWritable()) {
+                return each;
             }
         }
+        return null;
     }
 
     // Turns: expiry, length limits and deliveries.
@@ -276,6 +294,7 @@ public final class QueueLeader {
             toSend.get(i).send();
         }
         toSend.clear();
+        readAhead.endTurn(!isTurnWanted);
         isInTurn = false;
         if (isTurnWanted && !isTurnPlanned) {
             isTurnPlanned = true;
@@ -305,9 +324,8 @@ public final class QueueLeader {
         } else if (departures.isHeadExpired() || deadLetters.isOverfull()) {
             return false;
         }
-        Message message = ready.message();
+        Message message = acquireFirst();
         if (message == null) {
-            readAhead.need(ready.first());
             return false;
         }
         SubscriptionState subscription = scheduler.next();
@@ -319,18 +337,31 @@ public final class QueueLeader {
         return true;
     }
 
+    /** The first ready message, or null while it waits for memory or for the disk. */
+    private @Nullable Message acquireFirst() {
+        Message resident = ready.message();
+        // A message with a TTL or a length limit of 0 cannot wait.
+        return resident != null && (!ReadAhead.needsReservation(resident) || departures.isHeadLeaving())
+                ? resident
+                : readAhead.acquire(ready.first());
+    }
+
     private void deliverFirst(SubscriptionState subscription, Message message) {
         boolean isRedelivered = ready.isRedelivered();
         long epoch = ready.first().epoch;
         long index = ready.first().index;
-        if (ready.takeFirst()) {
-            readAhead.used();
+        boolean wasRead = ready.takeFirst();
+        if (wasRead) {
+            readAhead.onDelivered();
         }
         counters.delivered(subscription.options(), isRedelivered);
         if (subscription.options().isNoAck()) {
             settled.add(epoch, index, QueueEvent.Reason.ACKED);
         }
         subscription.deliver(returns.counted(message, epoch, index), epoch, index, isRedelivered);
+        if ((wasRead || ReadAhead.needsReservation(message)) && subscription.addReserved(message.memoryBytes())) {
+            readAhead.addInFlight(message.memoryBytes());
+        }
     }
 
     /** Handles the calls of subscriptions. */
@@ -338,6 +369,11 @@ public final class QueueLeader {
         @Override
         public void toSend(SubscriptionState subscription) {
             toSend.add(subscription);
+        }
+
+        @Override
+        public void onHandedOver(long reservedBytes) {
+            readAhead.addInFlight(-reservedBytes);
         }
 
         @Override
@@ -471,6 +507,16 @@ public final class QueueLeader {
         // This removes the no-ack deliveries of the batch from the counts.
         settled.flush();
         return new QueueCounts(ready.count(), live.count() - ready.count(), consumers.count());
+    }
+
+    /** The number of ready messages. */
+    public long readyCount() {
+        return ready.count();
+    }
+
+    /** The bytes of the ready bodies. */
+    public long readyBytes() {
+        return ready.bytes();
     }
 
     /** See {@link QueueHandle#demand}. */

@@ -103,7 +103,6 @@ final class ReadySet {
         if (!chunk.has(first.slot, LiveMessage.READ_BACK)) {
             return false;
         }
-        chunk.lower(first.slot, LiveMessage.READ_BACK);
         live.detach(first);
         return true;
     }

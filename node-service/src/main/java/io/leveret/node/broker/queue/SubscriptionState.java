@@ -57,6 +57,9 @@ final class SubscriptionState implements LeaderSubscription {
         /** The subscription has started a batch. The queue sends it at the end of its turn. */
         void toSend(SubscriptionState subscription);
 
+        /** The subscriber has received deliveries for which so many bytes were reserved. */
+        void onHandedOver(long reservedBytes);
+
         /** The subscription may be able to take more deliveries. */
         void changed(SubscriptionState subscription);
 
@@ -146,6 +149,15 @@ final class SubscriptionState implements LeaderSubscription {
         inFlightBytes += message.memoryBytes();
     }
 
+    /** Adds the reservation of the last delivery to its batch. Returns false if the subscriber has the message already. */
+    boolean addReserved(long bytes) {
+        if (batch == null) {
+            return false;
+        }
+        batch.reservedBytes += bytes;
+        return true;
+    }
+
     /** Sends the batch on its way. */
     void send() {
         DeliveryBatch full = batch;
@@ -159,6 +171,7 @@ final class SubscriptionState implements LeaderSubscription {
     private void arrived(DeliveryBatch arrived) {
         inFlight -= arrived.count();
         inFlightBytes -= arrived.bytes();
+        owner.onHandedOver(arrived.reservedBytes);
         owner.changed(this);
     }
 

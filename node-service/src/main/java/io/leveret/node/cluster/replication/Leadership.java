@@ -118,7 +118,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
                         arrivals,
                         (requests, then) -> disk.read(
                                 requests, messages -> replica.executor().run(() -> then.completed(messages))),
-                        context.budget,
+                        context.deliveryMemory(),
                         // A delayed message leaves as a dead letter does, but is none.
                         policy.queue().isForDelays() ? sink : context.totals.counting(sink),
                         inherited,

@@ -2,6 +2,7 @@ package io.leveret.node.cluster.replication;
 
 import io.leveret.model.NodeName;
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.queue.DeliveryMemory;
 import io.leveret.node.broker.queue.MemoryBudget;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
@@ -46,6 +47,8 @@ final class ReplicaContext {
     /** Set once by {@link LocalReplicas#deadLetterThrough}. */
     private volatile DeadLetterSinks deadLetters = DeadLetterSinks.DROPPING;
 
+    /** Set once by {@link LocalReplicas#setDeliveryMemory}. */
+    private volatile DeliveryMemory deliveryMemory = DeliveryMemory.standalone();
     /** Set once by {@link LocalReplicas#answerThrough}. */
     private volatile OriginSink origins = (incarnation, from, message) -> {};
 
@@ -116,6 +119,14 @@ final class ReplicaContext {
 
     void deadLetters(DeadLetterSinks sinks) {
         deadLetters = sinks;
+    }
+
+    DeliveryMemory deliveryMemory() {
+        return deliveryMemory;
+    }
+
+    void deliveryMemory(DeliveryMemory memory) {
+        deliveryMemory = memory;
     }
 
     OriginSink origins() {

@@ -6,8 +6,8 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.message.RunSetBuilder;
+import io.leveret.node.broker.queue.DeliveryMemory;
 import io.leveret.node.broker.queue.LeaderSubscription;
-import io.leveret.node.broker.queue.MemoryBudget;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueDemand;
@@ -83,7 +83,7 @@ public final class MemoryQueue implements QueueHandle {
                         (requests, completion) -> {
                             throw new IllegalStateException("bodies stay in memory");
                         },
-                        new MemoryBudget(Long.MAX_VALUE),
+                        DeliveryMemory.standalone(),
                         (id, message, why, committed) -> committed.run(),
                         MessageId.ZERO,
                         null,

@@ -57,6 +57,10 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueEnd {
      * @param inherited the number of messages that are in the queue already
      */
     LeaderFixture(QueueSettings settings, long budgetBytes, int inherited) {
+        this(settings, budgetBytes, inherited, DeliveryMemory.standalone());
+    }
+
+    LeaderFixture(QueueSettings settings, long budgetBytes, int inherited, DeliveryMemory memory) {
         budget = new MemoryBudget(budgetBytes);
         bodies = new ResidentBodies(state.live(), budget, position -> position <= durable);
         for (int i = 1; i <= inherited; i++) {
@@ -78,7 +82,7 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueEnd {
             }
         };
         leader = new QueueLeader(
-                new QueueLeader.Dependencies(loop, loop, state, this, this, budget, sink, last, null, this), settings);
+                new QueueLeader.Dependencies(loop, loop, state, this, this, memory, sink, last, null, this), settings);
     }
 
     @Override
