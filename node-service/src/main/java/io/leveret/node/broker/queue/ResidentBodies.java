@@ -34,12 +34,19 @@ public final class ResidentBodies {
     private boolean isLazy;
     private boolean isUnread;
     private long reported;
+    private boolean isClosed;
 
     /** @param isReadable whether the journal has a position on disk */
     public ResidentBodies(LiveMessages live, MemoryBudget budget, LongPredicate isReadable) {
         this.live = live;
         this.budget = budget;
         this.isReadable = isReadable;
+        budget.addReplicas(1);
+    }
+
+    /** Bodies that were read for deliveries count against {@link DeliveryMemory} instead. */
+    private long bytes() {
+        return live.residentBytes() - live.readBackBytes();
     }
 
     /** Sets whether the queue is lazy. A lazy queue keeps almost nothing in memory. */
@@ -52,7 +59,7 @@ public final class ResidentBodies {
      * too.
      */
     public boolean isOver() {
-        return live.residentBytes() > bytesMax();
+        return bytes() > bytesMax();
     }
 
     /**
@@ -65,7 +72,7 @@ public final class ResidentBodies {
 
     /** Whether it holds more than the least share. */
     public boolean isLarge() {
-        return live.residentBytes() > LAZY_BYTES_MAX;
+        return bytes() > LAZY_BYTES_MAX;
     }
 
     private long bytesMax() {
@@ -81,17 +88,24 @@ public final class ResidentBodies {
         report();
         boolean isAllJournalled = isUnread && live.persistentCount() == live.count();
         long bytesMax = Math.min(bytesMax(), isAllJournalled ? UNREAD_BYTES_MAX : Long.MAX_VALUE);
+        // An idle replica gets few calls, so then it neither skips one nor stops at the end of the queue.
+        boolean mayRestart = budget.isExceeded();
+        callsToWait = mayRestart ? 0 : callsToWait;
         int looks = LOOKED_AT_MAX;
-        while (live.residentBytes() > bytesMax && looks-- > 0) {
-            if (callsToWait > 0
-                    && live.residentBytes() - sweptBytes < Math.max(MemoryBudget.QUEUE_BYTES_MIN, bytesMax / 2)) {
+        while (bytes() > bytesMax && looks-- > 0) {
+            if (callsToWait > 0 && bytes() - sweptBytes < Math.max(MemoryBudget.QUEUE_BYTES_MIN, bytesMax / 2)) {
                 callsToWait--;
                 break;
             }
             callsToWait = 0;
             if (!live.find(sweep)) {
                 startAgain();
-                break;
+                if (!mayRestart) {
+                    break;
+                }
+                mayRestart = false;
+                callsToWait = 0;
+                continue;
             }
             if (live.chunkAt(sweep).resident == 0) {
                 live.skipChunk(sweep);
@@ -140,7 +154,7 @@ public final class ResidentBodies {
         kept = 0;
         isKeeping = true;
         callsToWait = CALLS_BETWEEN_SWEEPS;
-        sweptBytes = live.residentBytes();
+        sweptBytes = bytes();
     }
 
     /**
@@ -174,12 +188,14 @@ public final class ResidentBodies {
 
     /** The replica closes. Its share becomes free. */
     public void close() {
+        budget.addReplicas(isClosed ? 0 : -1);
+        isClosed = true;
         budget.changed(reported, 0);
         reported = 0;
     }
 
     private void report() {
-        long now = live.residentBytes();
+        long now = bytes();
         if (now != reported) {
             budget.changed(reported, now);
             reported = now;

@@ -4,6 +4,7 @@ import io.leveret.model.NodeRole;
 import io.leveret.model.QueueName;
 import io.leveret.model.control.MessageTrace;
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.queue.DeliveryMemory;
 import io.leveret.node.broker.queue.MemoryBudget;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.cluster.metadata.ClusterCommand;
@@ -177,7 +178,7 @@ public final class LocalReplicas {
         loop.executor()
                 .schedule(
                         () -> {
-                            loop.tick(context.clock.nanoTime());
+                            loop.tick(context.clock.nanoTime(), context.budget.isExceeded());
                             tick(loop);
                         },
                         context.settings.tickNanos());
@@ -197,6 +198,15 @@ public final class LocalReplicas {
      */
     public void deadLetterThrough(DeadLetterSinks sinks) {
         context.deadLetters(sinks);
+    }
+
+    /** Sets the memory that deliveries draw on. Called once, before {@link #start}. */
+    public void setDeliveryMemory(DeliveryMemory memory) {
+        context.deliveryMemory(memory);
+    }
+
+    public DeliveryMemory deliveryMemory() {
+        return context.deliveryMemory();
     }
 
     /** Sets whom leaders ask before they delete an unused queue. Called once, before {@link #start}. */

@@ -152,8 +152,9 @@ final class ReplicaLoop {
         waiting.remove(listener);
     }
 
-    void tick(long nowNanos) {
-        for (Listener each : List.copyOf(++ticks % TICKS_PER_IDLE_TICK == 0 ? listeners : awake)) {
+    /** @param includesIdle whether idle replicas need this tick, too: they must free memory */
+    void tick(long nowNanos, boolean includesIdle) {
+        for (Listener each : List.copyOf(++ticks % TICKS_PER_IDLE_TICK == 0 || includesIdle ? listeners : awake)) {
             if (!each.tick(nowNanos)) {
                 awake.remove(each);
             } else if (listeners.contains(each)) {

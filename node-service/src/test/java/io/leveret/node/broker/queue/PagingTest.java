@@ -7,6 +7,8 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.LeaderFixture.Client;
 import io.leveret.node.broker.queue.Subscription.Settlement;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PagingTest {
@@ -203,5 +205,26 @@ class PagingTest {
         assertThat(budget.queueBytesMax()).isEqualTo(25_000_000);
         budget.changed(40_000_000, 1000);
         assertThat(budget.queueBytesMax()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void manySmallQueuesKeepToTheBudgetTogether() {
+        MemoryBudget budget = new MemoryBudget(1 << 20);
+        List<LeaderFixture> queues = new ArrayList<>();
+        List<ResidentBodies> replicas = new ArrayList<>();
+        for (int i = 0; i < 200; i++) {
+            LeaderFixture queue = filled(Long.MAX_VALUE, 50);
+            queues.add(queue);
+            replicas.add(new ResidentBodies(queue.state.live(), budget, position -> true));
+            replicas.get(i).trim();
+            if (budget.isExceeded()) {
+                replicas.forEach(ResidentBodies::trim); // the next tick
+            }
+            assertThat(budget.bytes()).isLessThanOrEqualTo(1 << 20);
+        }
+        assertThat(queues.stream()
+                        .mapToLong(each -> each.state.live().residentBytes())
+                        .sum())
+                .isEqualTo(budget.bytes());
     }
 }

@@ -80,7 +80,7 @@ class ReplicaLoopTest {
                 if (now == 70) {
                     loop.wake(listener);
                 }
-                loop.tick(now);
+                loop.tick(now, false);
             }
             assertThat(ticks).containsExactly(1L, 60L, 70L, 71L, 120L);
         }
