@@ -125,6 +125,10 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         return parts.state();
     }
 
+    ReplicaParts parts() {
+        return parts;
+    }
+
     ReplicaDisk disk() {
         return parts.disk();
     }

@@ -7,6 +7,7 @@ import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.MessageCopy;
 import io.leveret.node.cluster.replication.core.ReplicaOutput;
 import io.leveret.node.cluster.replication.core.ReplicaRecord;
+import io.leveret.node.runtime.MessagePool;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -59,16 +60,32 @@ final class LostBodies {
         }
     }
 
+    /** Reserves memory for the response before it asks, which also bounds what the other nodes read and send. */
     private void fetch(MessageId id) {
-        if (!isClosed) {
-            replica.context()
-                    .rescue
-                    .fetch(
-                            replica.incarnation(),
-                            id,
-                            replica.peers().live(),
-                            answer -> replica.executor().execute(() -> fetched(id, answer)));
+        LiveMessage entry = replica.state().queue().live().get(id);
+        MessagePool.Share memory = replica.context().deliveryMemory().pool().share(MessagePool.Use.JOBS);
+        Runnable request = () -> request(id, memory);
+        if (memory.claim(
+                entry == null ? 0 : entry.bytes(), () -> replica.executor().execute(request))) {
+            request.run();
         }
+    }
+
+    private void request(MessageId id, MessagePool.Share memory) {
+        if (isClosed) {
+            memory.close();
+            return;
+        }
+        replica.context()
+                .rescue
+                .fetch(
+                        replica.incarnation(),
+                        id,
+                        replica.peers().live(),
+                        answer -> replica.executor().execute(() -> {
+                            memory.close();
+                            fetched(id, answer);
+                        }));
     }
 
     private void fetched(MessageId id, BodyRescue.Found found) {

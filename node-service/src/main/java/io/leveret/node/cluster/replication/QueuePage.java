@@ -69,8 +69,7 @@ public record QueuePage(
         if (wanted.isEmpty()) {
             return CompletableFuture.completedFuture(new QueuePage(List.of(), null));
         }
-        CompletableFuture<List<MessageCopy>> read = new CompletableFuture<>();
-        replica.disk().readCopies(wanted, read::complete);
+        CompletionStage<List<MessageCopy>> read = replica.parts().readReserved(wanted);
         Cursor bounded = new Cursor(from.incarnation, from.epoch, from.after, until);
         return read.thenApply(copies -> of(wanted, copies, live(replica, from), bounded));
     }

@@ -61,8 +61,7 @@ public final class QueueTail {
                 wanted.add(0, each);
             }
         }
-        CompletableFuture<List<MessageCopy>> read = new CompletableFuture<>();
-        replica.disk().readCopies(wanted, read::complete);
+        CompletionStage<List<MessageCopy>> read = replica.parts().readReserved(wanted);
         return read.thenApply(copies -> {
             copies.forEach(each -> newest.put(each.id(), Arrival.of(each.id(), each.message())));
             return newest.values().stream()

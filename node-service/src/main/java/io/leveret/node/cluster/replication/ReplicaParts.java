@@ -1,9 +1,15 @@
 package io.leveret.node.cluster.replication;
 
 import io.leveret.model.QueueName;
+import io.leveret.node.broker.queue.DeliveryMemory;
+import io.leveret.node.broker.queue.LiveMessage;
+import io.leveret.node.cluster.replication.core.MessageCopy;
 import io.leveret.node.cluster.replication.core.OriginMessage;
 import io.leveret.node.cluster.replication.core.ReplicaState;
 import io.leveret.node.runtime.ContainedExecutor;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * The parts of one local replica that stay the same while it leads and while it mirrors. After a fault it gets another
@@ -30,6 +36,23 @@ record ReplicaParts(
     ReplicaParts with(ReplicaState other, ReplicaDisk itsDisk) {
         return new ReplicaParts(
                 name, incarnation, generation, isAutoDelete, context, executor, other, itsDisk, links, peers, batchEnd);
+    }
+
+    /** Like {@link ReplicaDisk#readCopies}, but waits for {@link DeliveryMemory}, and holds it until the stage has completed. */
+    CompletionStage<List<MessageCopy>> readReserved(List<LiveMessage> wanted) {
+        CompletableFuture<List<MessageCopy>> read = new CompletableFuture<>();
+        Runnable start = () -> disk.readCopies(
+                wanted.stream()
+                        .filter(each -> state.queue().live().contains(each.id()))
+                        .toList(),
+                read::complete);
+        long bytes = wanted.stream().mapToLong(LiveMessage::bytes).sum();
+        DeliveryMemory.Reservation reservation = context.deliveryMemory().reserve(bytes, () -> executor.execute(start));
+        read.thenRun(() -> executor.execute(reservation::release));
+        if (!reservation.hadToWait()) {
+            start.run();
+        }
+        return read;
     }
 
     /** Answers the origin of a channel, on this node or another. */
