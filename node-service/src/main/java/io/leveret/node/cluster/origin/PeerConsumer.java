@@ -19,24 +19,40 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A consumer of another node at the leader of its queue: the leader's end of a {@link RemoteLeaderSession}. Deliveries
- * stop while the link has no credit. Owned by the queue's executor.
+ * stop while the link has no credit, until the {@link LinkScheduler} resumes them. Owned by the queue's executor.
  */
-final class PeerConsumer implements Subscriber {
+final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
+    /** A consumer that wants no more than this for each turn goes before the others. */
+    private static final long MAX_SPARSE_BYTES = 64 << 10;
+
     private final LocalReplica replica;
     private final long epoch;
     private final PeerLink link;
     private final PeerOutbox outbox;
+    private final LinkScheduler scheduler;
     private final long session;
     private final SubscriptionOptions options;
     private final boolean wantsIds;
     private @Nullable LeaderSubscription subscription;
     private boolean isPaused;
     private boolean isWaitingForLink;
+    private boolean isWaitingAsSparse;
+    private long ticket;
+    /** The bytes that were sent with the current ticket. */
+    private long sentBytes;
 
-    PeerConsumer(LocalReplica replica, long epoch, PeerLink link, long session, RemoteFrame.Asked asked) {
+    PeerConsumer(
+            LocalReplica replica,
+            long epoch,
+            PeerLink link,
+            LinkScheduler scheduler,
+            long session,
+            RemoteFrame.Asked asked) {
         this.replica = replica;
         this.epoch = epoch;
         this.link = link;
+        this.scheduler = scheduler;
+        this.ticket = scheduler.newTicket();
         this.outbox = link.outbox(replica.executor());
         this.session = session;
         this.options = asked.options();
@@ -129,10 +145,34 @@ final class PeerConsumer implements Subscriber {
         }
     }
 
-    /** The link has credit again. */
-    void linkWritable() {
-        if (isWaitingForLink && subscription != null && !isPaused) {
-            isWaitingForLink = false;
+    private void awaitLink(boolean isSparse) {
+        if (sentBytes > 0) {
+            sentBytes = 0;
+            ticket = scheduler.newTicket();
+        }
+        isWaitingForLink = true;
+        isWaitingAsSparse = isSparse;
+        scheduler.await(this, isSparse, ticket);
+    }
+
+    /** Whether the queue has few bytes ready, or this consumer has taken few since its last wait and the next message is small. */
+    private boolean isSparse() {
+        Leadership leadership = replica.leading(epoch);
+        long readyBytes = leadership == null ? 0 : leadership.queue().readyBytes();
+        return leadership == null
+                || readyBytes <= MAX_SPARSE_BYTES
+                || sentBytes + readyBytes / leadership.queue().readyCount() <= MAX_SPARSE_BYTES;
+    }
+
+    @Override
+    public void onTurn() {
+        isWaitingForLink = false;
+        if (subscription == null || isPaused) {
+            return;
+        }
+        if (isWaitingAsSparse && !isSparse()) {
+            awaitLink(false); // large messages have arrived meanwhile
+        } else {
             subscription.resume();
         }
     }
@@ -169,11 +209,10 @@ final class PeerConsumer implements Subscriber {
 
     @Override
     public boolean isWritable() {
-        boolean isWritable = link.isWritable(PeerClass.CLIENT);
-        if (!isWritable) {
-            isWaitingForLink = true;
+        if (!isWaitingForLink && !link.isWritable(PeerClass.CLIENT)) {
+            awaitLink(isSparse());
         }
-        return isWritable;
+        return !isWaitingForLink;
     }
 
     @Override
@@ -188,6 +227,7 @@ final class PeerConsumer implements Subscriber {
 
     @Override
     public void deliver(long number, Message message, boolean isRedelivered) {
+        sentBytes += message.memoryBytes();
         outbox.send(
                 PeerClass.CLIENT,
                 PeerServiceId.QUEUE_CLIENTS,

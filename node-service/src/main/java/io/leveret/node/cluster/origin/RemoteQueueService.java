@@ -1,6 +1,7 @@
 package io.leveret.node.cluster.origin;
 
 import io.leveret.model.NodeName;
+import io.leveret.node.broker.queue.DeliveryMemory;
 import io.leveret.node.broker.queue.Subscriber.CancelReason;
 import io.leveret.node.cluster.peer.PeerClass;
 import io.leveret.node.cluster.peer.PeerLink;
@@ -36,6 +37,8 @@ final class RemoteQueueService implements PeerService, PeerListener {
 
     /** The consumers of other nodes at leaders on this node. */
     private final ConcurrentHashMap<ConsumerKey, PeerConsumer> consumers = new ConcurrentHashMap<>();
+    /** By link number. */
+    private final ConcurrentHashMap<Long, LinkScheduler> schedulers = new ConcurrentHashMap<>();
 
     /** @param localOrigins takes the answers of leaders on other nodes to channels of this node */
     RemoteQueueService(OriginContext context, OriginSink localOrigins) {
@@ -86,7 +89,12 @@ final class RemoteQueueService implements PeerService, PeerListener {
             default -> {
                 if (type >= FIRST_FROM_LEADER) {
                     RemoteLeaderSession found = sessions.get(session);
-                    handOver(link, bytes, found == null ? null : found.executor(), fromLeader(found, type, in));
+                    Runnable task = fromLeader(found, type, in);
+                    if (type == RemoteFrame.DELIVER && found != null) {
+                        deliver(link, bytes, found.executor(), task);
+                    } else {
+                        handOver(link, bytes, found == null ? null : found.executor(), task);
+                    }
                 } else {
                     toConsumer(link, bytes, type, session, in);
                 }
@@ -161,7 +169,9 @@ final class RemoteQueueService implements PeerService, PeerListener {
             return;
         }
         ConsumerKey key = new ConsumerKey(link.number(), session);
-        PeerConsumer consumer = new PeerConsumer(replica, epoch, link, session, asked);
+        LinkScheduler scheduler = schedulers.computeIfAbsent(
+                link.number(), number -> new LinkScheduler(() -> link.isWritable(PeerClass.CLIENT)));
+        PeerConsumer consumer = new PeerConsumer(replica, epoch, link, scheduler, session, asked);
         consumers.put(key, consumer);
         handOver(link, bytes, replica.executor(), () -> {
             if (!link.isOpen() || !consumer.open()) {
@@ -170,22 +180,41 @@ final class RemoteQueueService implements PeerService, PeerListener {
         });
     }
 
+    /**
+     * Passes a delivery on. Its credit returns only when the send backlog of this node has capacity, which bounds what arrives
+     * before a leader is told to pause. That depends on the local disk, and not on any client.
+     */
+    private void deliver(PeerLink link, int bytes, SerialExecutor to, Runnable task) {
+        run(link, to, () -> {
+            to.run(task);
+            DeliveryMemory memory = context.replicas.deliveryMemory();
+            if (memory.isBacklogFull()) {
+                memory.whenBacklogHasCapacity(
+                        () -> link.executor().execute(() -> link.release(PeerClass.CLIENT, bytes)));
+            } else {
+                link.release(PeerClass.CLIENT, bytes);
+            }
+        });
+    }
+
+    private static void run(PeerLink link, SerialExecutor to, Runnable task) {
+        if (link.executor() == to.loop()) {
+            task.run();
+        } else {
+            link.executor().handOver(to, task);
+        }
+    }
+
     /** Runs the task on an executor, then gives the credit for its frame back. @param to null: there is no receiver */
     private static void handOver(PeerLink link, int bytes, @Nullable SerialExecutor to, Runnable task) {
         if (to == null) {
             link.release(PeerClass.CLIENT, bytes);
             return;
         }
-        SerialExecutor here = link.executor();
-        if (here == to.loop()) {
+        run(link, to, () -> {
             to.run(task);
             link.release(PeerClass.CLIENT, bytes);
-        } else {
-            here.handOver(to, () -> {
-                to.run(task);
-                link.release(PeerClass.CLIENT, bytes);
-            });
-        }
+        });
     }
 
     /**
@@ -230,6 +259,7 @@ final class RemoteQueueService implements PeerService, PeerListener {
 
     @Override
     public void linkDown(PeerLink link) {
+        schedulers.remove(link.number());
         sessions.values().forEach(session -> {
             if (session.link().equals(link)) {
                 sessions.remove(session.number());
@@ -246,12 +276,9 @@ final class RemoteQueueService implements PeerService, PeerListener {
 
     @Override
     public void writable(PeerLink link, PeerClass trafficClass) {
-        if (trafficClass == PeerClass.CLIENT) {
-            consumers.forEach((key, consumer) -> {
-                if (key.link() == link.number()) {
-                    consumer.executor().execute(consumer::linkWritable);
-                }
-            });
+        LinkScheduler scheduler = schedulers.get(link.number());
+        if (trafficClass == PeerClass.CLIENT && scheduler != null) {
+            scheduler.resumeNext();
         }
     }
 }
