@@ -12,6 +12,7 @@ import io.leveret.node.bridge.shovel.StaticShovels;
 import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.event.BrokerEvents;
+import io.leveret.node.broker.queue.DeliveryMemory;
 import io.leveret.node.broker.vhost.DeadLetterRouter;
 import io.leveret.node.broker.vhost.PublishServices;
 import io.leveret.node.broker.vhost.VhostServices;
@@ -19,6 +20,7 @@ import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.clients.BrokerServices;
 import io.leveret.node.clients.ClientServer;
 import io.leveret.node.clients.MemoryHolderLog;
+import io.leveret.node.clients.SendSpool;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.origin.ClusterQueueDirectory;
@@ -65,6 +67,7 @@ import java.util.function.Supplier;
 final class BrokerParts {
     private static final int HASHING_WAITING_MAX = 1_000;
     private static final int HASHING_THREADS = 2;
+    private static final int MAX_PENDING_SPOOL_OPERATIONS = 1 << 16;
     /** The alarm must come while the journal has space to release its log, which takes some log files. */
     private static final long DISK_LOW_BYTES = 1L << 30;
 
@@ -131,10 +134,12 @@ final class BrokerParts {
         LinkServices linked = linkServices(opened);
         links = new ReplicationLinks(linked);
         pairs = new Pairs(linked, opened.add(new LinkServer(linked)), links);
+        disk = opened.add(ResourceWatch.ofFolder(base.data(), DISK_LOW_BYTES));
+        SendSpool spool = newSendSpool(opened);
         clients = opened.add(new ClientServer(
                 listeners.limits(),
                 listeners.ownerPrefix(),
-                new BrokerServices(vhosts, authenticator, permissions, usage, pool, base.journal()::isCongested),
+                new BrokerServices(vhosts, authenticator, permissions, usage, pool, spool, base.journal()::isCongested),
                 loops,
                 clock,
                 faults));
@@ -150,7 +155,6 @@ final class BrokerParts {
                 queue -> base.replicas().status(queue).thenApply(status -> status == null ? 0 : status.lacking()),
                 loops.all().get(0));
         store.addListener(new Evictions(clients.connections(), store));
-        disk = opened.add(ResourceWatch.ofFolder(base.data(), DISK_LOW_BYTES));
         memory = opened.add(new MemoryWatch());
         alarms = new ClusterAlarms(config.nodeName(), loops.next(), clients.connections(), base.replicas());
         events = new BrokerEvents(store, clock, vhosts::publishEvent);
@@ -161,6 +165,15 @@ final class BrokerParts {
         bridges = opened.add(newBridges());
         opened.add(links);
         opened.add(pairs);
+    }
+
+    private SendSpool newSendSpool(CloseStack opened) throws IOException {
+        DeliveryMemory deliveries = new DeliveryMemory(pool);
+        base.replicas().setDeliveryMemory(deliveries);
+        WorkerPool worker = opened.add(new WorkerPool("send-spool", 1, MAX_PENDING_SPOOL_OPERATIONS));
+        SendSpool spool = new SendSpool(deliveries, base.data().resolve("send-spool"), worker, disk::freeBytes);
+        spool.clear();
+        return spool;
     }
 
     /** Called when this node serves clients. */

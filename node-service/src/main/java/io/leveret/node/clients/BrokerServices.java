@@ -20,4 +20,5 @@ public record BrokerServices(
         Permissions permissions,
         UsageElsewhere usage,
         MessagePool memory,
+        SendSpool spool,
         BooleanSupplier isCongested) {}

@@ -10,15 +10,14 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
-import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the frames of one connection. Used on the connection's event loop.
  *
  * <p>Frames are encoded into buffers. These go to the socket at the end of the batch, so that all frames of a
- * batch need one system call. A large body is encoded piece by piece, as the socket accepts it; later frames wait
- * behind it.
+ * batch need one system call. A large body is encoded piece by piece, as the socket accepts it. What the socket cannot
+ * accept waits in the {@link SendBacklog}.
  *
  * <p>Bound: {@link #isWritable} turns false when the buffer, or the bytes that the socket has not accepted, pass a
  * high-water mark; queues then deliver no more. Answers to the client's own requests are sent all the same, and {@link
@@ -48,8 +47,7 @@ public final class SendBuffer implements UnreadWatch.Sending {
     private final UnreadWatch unread;
     private final ReadingGate reading;
     private final Runnable flush = this::flush;
-    /** A large body that is being sent, then the frames that wait behind it. */
-    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+    private final SendBacklog backlog;
 
     @Nullable
     private ByteBuf buffer;
@@ -61,7 +59,6 @@ public final class SendBuffer implements UnreadWatch.Sending {
     private boolean isEnding;
     private volatile boolean isFull;
     private volatile boolean isWaiting;
-    private long waitingBytes;
     private long sentBytes;
 
     /** Encodes a large body. */
@@ -70,21 +67,25 @@ public final class SendBuffer implements UnreadWatch.Sending {
         int write(ByteBuf into, int at);
     }
 
-    /** Encoded frames, or the rest of a body that is not encoded yet. */
-    private sealed interface Waiting permits Encoded, LargeBody {}
+    private final class BacklogOwner implements SendBacklog.Owner {
+        @Override
+        public String name() {
+            return String.valueOf(socket.remoteAddress());
+        }
 
-    private record Encoded(ByteBuf bytes) implements Waiting {}
+        @Override
+        public ByteBuf allocate(int bytes) {
+            return SendBuffer.this.allocate(bytes);
+        }
 
-    private static final class LargeBody implements Waiting {
-        private final int bytes;
-        private final BodyEncoder encoder;
-        private int counted;
-        private int at;
+        @Override
+        public void onFramesLoaded() {
+            flush();
+        }
 
-        LargeBody(int bytes, BodyEncoder encoder, int counted) {
-            this.bytes = bytes;
-            this.encoder = encoder;
-            this.counted = counted;
+        @Override
+        public void disconnect() {
+            giveUp.run();
         }
     }
 
@@ -94,12 +95,18 @@ public final class SendBuffer implements UnreadWatch.Sending {
      * @param giveUp runs on the loop when the client has read nothing for too long
      */
     public SendBuffer(
-            Channel socket, SerialExecutor executor, ReadingGate reading, Runnable whenWritable, Runnable giveUp) {
+            Channel socket,
+            SerialExecutor executor,
+            ReadingGate reading,
+            SendSpool spool,
+            Runnable whenWritable,
+            Runnable giveUp) {
         this.socket = socket;
         this.executor = executor;
         this.whenWritable = whenWritable;
         this.giveUp = giveUp;
         this.reading = reading;
+        this.backlog = new SendBacklog(new BacklogOwner(), executor, spool);
         socket.config().setWriteBufferWaterMark(USUAL_MARKS);
         this.unread = new UnreadWatch(this, executor, reading, giveUp);
     }
@@ -117,17 +124,15 @@ public final class SendBuffer implements UnreadWatch.Sending {
     /** Sends a large body as the socket accepts it. {@link #written} must follow. */
     public void stream(int bodyBytes, BodyEncoder encoder) {
         cut();
-        // The first large body is being sent already, so only the bodies behind it count as unread.
-        LargeBody large = new LargeBody(bodyBytes, encoder, waiting.isEmpty() ? 0 : bodyBytes);
-        waitingBytes += large.counted;
-        waiting.add(large);
+        backlog.add(bodyBytes, encoder::write);
         isWaiting = true;
         unread.look();
     }
 
-    /** Sends the buffer, then closes the socket. Frames that wait behind a large body are dropped. */
+    /** Sends the buffer, then closes the socket. Frames that wait on disk or behind a large body are dropped. */
     public void flushAndClose() {
-        dropWaiting();
+        backlog.close(this::write);
+        isWaiting = false;
         cut();
         socket.writeAndFlush(socket.alloc().buffer(0)).addListener(ChannelFutureListener.CLOSE);
     }
@@ -149,22 +154,12 @@ public final class SendBuffer implements UnreadWatch.Sending {
     public void discard() {
         isEnding = false;
         unread.stop();
-        dropWaiting();
+        backlog.close(ByteBuf::release);
+        isWaiting = false;
         if (buffer != null) {
             buffer.release();
             buffer = null;
         }
-    }
-
-    private void dropWaiting() {
-        for (Waiting each : waiting) {
-            if (each instanceof Encoded encoded) {
-                encoded.bytes().release();
-            }
-        }
-        waiting.clear();
-        waitingBytes = 0;
-        isWaiting = false;
     }
 
     long sentBytes() {
@@ -181,7 +176,7 @@ public final class SendBuffer implements UnreadWatch.Sending {
     @Override
     public long pendingBytes() {
         var pending = socket.unsafe().outboundBuffer();
-        return unflushed + waitingBytes + (pending == null ? 0 : pending.totalPendingWriteBytes());
+        return unflushed + backlog.unreadBytes() + (pending == null ? 0 : pending.totalPendingWriteBytes());
     }
 
     /** As {@link #open()}, for about so many bytes. */
@@ -246,11 +241,11 @@ public final class SendBuffer implements UnreadWatch.Sending {
         // The next batch is probably like this one.
         nextCapacity =
                 Math.max(BUFFER_BYTES_MIN, Math.min(bufferBytesMax, Integer.highestOneBit(unflushed + bytes) * 2));
-        if (waiting.isEmpty()) {
+        if (backlog.isEmpty() && (socket.isWritable() || backlog.isClosed())) {
             write(full);
         } else {
-            waitingBytes += bytes;
-            waiting.add(new Encoded(full));
+            backlog.add(full);
+            isWaiting = true;
         }
         unread.look();
     }
@@ -263,36 +258,23 @@ public final class SendBuffer implements UnreadWatch.Sending {
         socket.write(frames, socket.voidPromise());
     }
 
-    /** Writes waiting frames until the socket is full. */
-    private void pump() {
-        while (!waiting.isEmpty() && socket.isWritable()) {
-            Waiting first = waiting.element();
-            if (first instanceof LargeBody large) {
-                waitingBytes -= large.counted;
-                large.counted = 0;
-                write(nextFrames(large));
-                if (large.at == large.bytes) {
-                    waiting.remove();
-                }
-            } else if (waiting.remove() instanceof Encoded encoded) {
-                waitingBytes -= encoded.bytes().readableBytes();
-                write(encoded.bytes());
+    /** Writes the backlog until the socket is full. Returns false if it has no more frames for now. */
+    private boolean pump() {
+        boolean hasMore = !backlog.isEmpty();
+        while (hasMore && socket.isWritable()) {
+            ByteBuf frames = backlog.poll(bufferBytesMax);
+            if (frames != null) {
+                write(frames);
             }
+            hasMore = frames != null && !backlog.isEmpty();
         }
-        isWaiting = !waiting.isEmpty();
-    }
-
-    private ByteBuf nextFrames(LargeBody large) {
-        ByteBuf frames = allocate(bufferBytesMax);
-        while (large.at < large.bytes && frames.readableBytes() < bufferBytesMax / 2) {
-            large.at = large.encoder.write(frames, large.at);
-        }
-        return frames;
+        isWaiting = !backlog.isEmpty();
+        return hasMore;
     }
 
     /** The socket accepts more bytes again. @return whether queues may deliver more */
     public boolean takeMore() {
-        if (!waiting.isEmpty()) {
+        if (!backlog.isEmpty()) {
             flush();
         }
         unread.look();
@@ -304,18 +286,18 @@ public final class SendBuffer implements UnreadWatch.Sending {
         reading.endPause();
         adaptToMemory();
         boolean wasFull = isFull;
-        boolean wasWaiting = isWaiting;
         cut();
-        pump();
+        boolean wasWaiting = isWaiting;
+        boolean hasMore = pump();
         unflushed = 0;
         isFull = false;
         socket.flush();
-        for (int turns = 0; isWaiting && socket.isWritable(); turns++) {
+        for (int turns = 0; hasMore && socket.isWritable(); turns++) {
             if (turns == PUMPS_PER_TURN_MAX) {
                 executor.execute(flush);
                 break;
             }
-            pump();
+            hasMore = pump();
             unflushed = 0;
             socket.flush();
         }

@@ -122,6 +122,7 @@ final class StompConnection
                 socket,
                 executor,
                 reading,
+                server.services().spool(),
                 this::writable,
                 () -> giveUp("is not reading from its socket (send timeout)"));
         out = new FrameOutput(buffer, transport.framing());

@@ -19,6 +19,7 @@ import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.clients.BrokerServices;
 import io.leveret.node.clients.ClientServer;
 import io.leveret.node.clients.ServerLimits;
+import io.leveret.node.clients.TestSpools;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
@@ -210,7 +211,14 @@ class PeersTest {
         ClientServer amqp = new ClientServer(
                 ServerLimits.usual(Long.MAX_VALUE),
                 SELF + "/1",
-                new BrokerServices(null, null, new Permissions(store), UsageElsewhere.NOWHERE, null, () -> false),
+                new BrokerServices(
+                        null,
+                        null,
+                        new Permissions(store),
+                        UsageElsewhere.NOWHERE,
+                        null,
+                        TestSpools.withoutDisk(),
+                        () -> false),
                 loops,
                 clock,
                 faults);

@@ -108,6 +108,7 @@ final class ConnectionHandler
                 socket,
                 executor,
                 reading,
+                services.spool(),
                 this::writable,
                 () -> giveUp("is not reading from its socket (send timeout)"));
         this.out = new FrameOutput(buffer);

@@ -20,6 +20,7 @@ import io.leveret.node.broker.vhost.VhostServices;
 import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.clients.BrokerServices;
 import io.leveret.node.clients.ClientServer;
+import io.leveret.node.clients.TestSpools;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.FirstDefinitions;
 import io.leveret.node.cluster.metadata.Guest;
@@ -135,6 +136,7 @@ final class ClusterBroker implements AutoCloseable {
                             new Permissions(store),
                             UsageElsewhere.NOWHERE,
                             new MessagePool(HeapShare.MESSAGES::bytes),
+                            TestSpools.withoutDisk(),
                             () -> false),
                     loops,
                     clock,

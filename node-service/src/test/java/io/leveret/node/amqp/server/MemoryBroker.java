@@ -19,6 +19,7 @@ import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.clients.BrokerServices;
 import io.leveret.node.clients.ClientProtocol;
 import io.leveret.node.clients.ClientServer;
+import io.leveret.node.clients.TestSpools;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.HeapShare;
 import io.leveret.node.runtime.MessagePool;
@@ -77,7 +78,14 @@ public final class MemoryBroker implements AutoCloseable {
         server = new ClientServer(
                 amqp.limits(),
                 amqp.ownerPrefix(),
-                new BrokerServices(vhosts, authenticator, permissions, UsageElsewhere.NOWHERE, memory, this::askDisk),
+                new BrokerServices(
+                        vhosts,
+                        authenticator,
+                        permissions,
+                        UsageElsewhere.NOWHERE,
+                        memory,
+                        TestSpools.withoutDisk(),
+                        this::askDisk),
                 loops,
                 new SystemClock(),
                 faults);

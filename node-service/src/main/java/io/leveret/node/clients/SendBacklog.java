@@ -1,0 +1,318 @@
+package io.leveret.node.clients;
+
+import io.leveret.node.broker.queue.DeliveryMemory;
+import io.leveret.node.runtime.SerialExecutor;
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The frames of one connection that its socket cannot accept yet, in order. They count against {@link DeliveryMemory}. If others
+ * need that memory and the client does not catch up within one check interval, they move to the {@link SendSpool}. So no client,
+ * however slow, delays the deliveries to others for longer than that.
+ *
+ * <pre>
+ * socket ◄── spooled ◄── in memory ◄── add
+ * </pre>
+ *
+ * <p>Used on the connection's event loop.
+ */
+final class SendBacklog {
+    private static final Logger LOG = LoggerFactory.getLogger(SendBacklog.class);
+    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    /** While the spool is full, a client may keep memory from others for as long as the send timeout. */
+    private static final long MAX_BLOCKING_CHECKS =
+            TimeUnit.SECONDS.toNanos(UnreadWatch.SILENT_SECONDS_MAX) / CHECK_NANOS;
+
+    private static final int SPOOL_BUFFER_BYTES = 256 << 10;
+    private static final int MAX_PENDING_WRITES = 8;
+
+    private final Owner owner;
+    private final SerialExecutor executor;
+    private final SendSpool spool;
+    private final ArrayDeque<Spooled> spooled = new ArrayDeque<>(0);
+    private final ArrayDeque<Item> inMemory = new ArrayDeque<>(0);
+
+    /** The content of the first spooled entry, once it has been read. */
+    private @Nullable ByteBuf loaded;
+
+    private long memoryBytes;
+    private long unreadBytes;
+    private int pendingWrites;
+    private int blockingChecks;
+    private boolean isLoading;
+    private boolean isSpilling;
+    private boolean isCheckScheduled;
+    private boolean hasCaughtUp;
+    private boolean isSpillLogged;
+    private boolean isClosed;
+
+    /** The connection. */
+    interface Owner {
+        String name();
+
+        ByteBuf allocate(int bytes);
+
+        /** Called when {@link #poll} has frames again, after it returned null. */
+        void onFramesLoaded();
+
+        void disconnect();
+    }
+
+    /** Encodes a large body piece by piece. */
+    @FunctionalInterface
+    interface Encoder {
+        int write(ByteBuf into, int offset);
+    }
+
+    private sealed interface Item permits Encoded, LargeBody {}
+
+    private record Encoded(ByteBuf frames) implements Item {}
+
+    private static final class LargeBody implements Item {
+        private final int bytes;
+        private final Encoder encoder;
+        private int unreadBytes;
+        private int offset;
+
+        LargeBody(int bytes, Encoder encoder, int unreadBytes) {
+            this.bytes = bytes;
+            this.encoder = encoder;
+            this.unreadBytes = unreadBytes;
+        }
+    }
+
+    private record Spooled(SendSpool.Entry entry, int unreadBytes) {}
+
+    SendBacklog(Owner owner, SerialExecutor executor, SendSpool spool) {
+        this.owner = owner;
+        this.executor = executor;
+        this.spool = spool;
+    }
+
+    boolean isEmpty() {
+        return inMemory.isEmpty() && spooled.isEmpty();
+    }
+
+    /** The bytes in memory and on disk, except those of a large body that is being sent. */
+    long unreadBytes() {
+        return unreadBytes;
+    }
+
+    /** Takes ownership of the buffer. */
+    void add(ByteBuf frames) {
+        if (isClosed) {
+            frames.release();
+        } else {
+            add(new Encoded(frames), frames.capacity(), frames.readableBytes());
+        }
+    }
+
+    void add(int bodyBytes, Encoder encoder) {
+        if (!isClosed) {
+            int unread = isEmpty() ? 0 : bodyBytes;
+            add(new LargeBody(bodyBytes, encoder, unread), bodyBytes, unread);
+        }
+    }
+
+    private void add(Item item, int bytes, int unread) {
+        inMemory.add(item);
+        unreadBytes += unread;
+        account(bytes);
+        scheduleCheck();
+    }
+
+    private void account(long delta) {
+        memoryBytes += delta;
+        spool.memory().addBacklog(delta);
+    }
+
+    /** Removes the next frames. Returns null if there are none, or while they are read from disk. */
+    @Nullable
+    ByteBuf poll(int bufferBytes) {
+        if (!spooled.isEmpty()) {
+            return pollSpooled();
+        }
+        Item first = inMemory.peek();
+        if (first instanceof LargeBody large) {
+            unreadBytes -= large.unreadBytes;
+            large.unreadBytes = 0;
+            ByteBuf frames = owner.allocate(bufferBytes);
+            encode(large, frames, bufferBytes / 2);
+            return frames;
+        } else if (first instanceof Encoded encoded) {
+            unreadBytes -= encoded.frames().readableBytes();
+            removeFirst(encoded.frames().capacity());
+            return encoded.frames();
+        }
+        return null;
+    }
+
+    private void encode(LargeBody large, ByteBuf into, int minBytes) {
+        while (large.offset < large.bytes && into.readableBytes() < minBytes) {
+            large.offset = large.encoder.write(into, large.offset);
+        }
+        if (large.offset == large.bytes) {
+            removeFirst(large.bytes);
+        }
+    }
+
+    private void removeFirst(int bytes) {
+        inMemory.remove();
+        account(-bytes);
+        if (inMemory.isEmpty()) {
+            isSpilling = false;
+            hasCaughtUp |= spooled.isEmpty();
+            blockingChecks = 0;
+        }
+    }
+
+    private @Nullable ByteBuf pollSpooled() {
+        ByteBuf frames = loaded;
+        if (frames != null) {
+            loaded = null;
+            Spooled first = spooled.remove();
+            unreadBytes -= first.unreadBytes();
+            spool.delete(List.of(first.entry()));
+        } else if (!isLoading) {
+            isLoading = true;
+            SendSpool.Entry entry = spooled.element().entry();
+            ByteBuf into = owner.allocate(entry.bytes());
+            spool.read(entry, into).whenComplete((done, failure) -> executor.execute(() -> onLoaded(into, failure)));
+        }
+        return frames;
+    }
+
+    private void onLoaded(ByteBuf frames, @Nullable Throwable failure) {
+        if (isClosed || failure != null) {
+            frames.release();
+            onSpoolResult(failure);
+        } else {
+            isLoading = false;
+            loaded = frames;
+            owner.onFramesLoaded();
+        }
+    }
+
+    private void scheduleCheck() {
+        if (!isCheckScheduled && !inMemory.isEmpty()) {
+            isCheckScheduled = true;
+            hasCaughtUp = false;
+            executor.schedule(this::check, CHECK_NANOS);
+        }
+    }
+
+    private void check() {
+        isCheckScheduled = false;
+        if (hasCaughtUp || inMemory.isEmpty() || !spool.memory().isBacklogContended(memoryBytes)) {
+            blockingChecks = 0;
+        } else if (spool.hasCapacity()) {
+            if (!isSpillLogged) {
+                isSpillLogged = true;
+                LOG.info("client {} reads slowly: moving {} unsent bytes to disk", owner.name(), memoryBytes);
+            }
+            isSpilling = true;
+            spill();
+        } else if (++blockingChecks > MAX_BLOCKING_CHECKS) {
+            LOG.warn("client {} holds {} unsent bytes, and the disk has no space for them", owner.name(), memoryBytes);
+            owner.disconnect();
+            return;
+        }
+        scheduleCheck();
+    }
+
+    private void spill() {
+        while (isSpilling && pendingWrites < MAX_PENDING_WRITES && spool.hasCapacity()) {
+            ByteBuf frames = owner.allocate((int) Math.min(SPOOL_BUFFER_BYTES, memoryBytes));
+            int unread = 0;
+            while (!inMemory.isEmpty() && frames.readableBytes() < SPOOL_BUFFER_BYTES / 2) {
+                unread += moveFirst(frames);
+            }
+            SendSpool.Entry entry = spool.newEntry(frames.readableBytes());
+            spooled.add(new Spooled(entry, unread));
+            int capacity = frames.capacity();
+            pendingWrites++;
+            spool.memory().addBacklog(capacity);
+            spool.write(entry, frames).whenComplete((done, failure) -> {
+                frames.release();
+                spool.memory().addBacklog(-capacity);
+                executor.execute(() -> {
+                    pendingWrites--;
+                    onSpoolResult(failure);
+                });
+            });
+        }
+    }
+
+    /** Appends the first item, or a piece of it, to the buffer. Returns how much of {@link #unreadBytes} has moved. */
+    private int moveFirst(ByteBuf into) {
+        Item first = inMemory.element();
+        if (first instanceof LargeBody large) {
+            int from = large.offset;
+            encode(large, into, SPOOL_BUFFER_BYTES / 2);
+            int moved = Math.min(large.unreadBytes, large.offset - from);
+            large.unreadBytes -= moved;
+            return moved;
+        }
+        ByteBuf frames = ((Encoded) first).frames();
+        int bytes = frames.readableBytes();
+        into.writeBytes(frames);
+        removeFirst(frames.capacity());
+        frames.release();
+        return bytes;
+    }
+
+    private void onSpoolResult(@Nullable Throwable failure) {
+        if (isClosed) {
+            return;
+        }
+        if (failure == null) {
+            spill();
+        } else {
+            LOG.warn("cannot use the temporary files of client {}: {}", owner.name(), failure.toString());
+            isSpilling = false;
+            owner.disconnect();
+        }
+    }
+
+    /**
+     * Drops everything, and all that is added later. Idempotent.
+     *
+     * @param leading takes ownership of the encoded frames that precede any large body or spooled entry
+     */
+    void close(Consumer<ByteBuf> leading) {
+        isClosed = true;
+        isSpilling = false;
+        boolean isLeading = spooled.isEmpty();
+        for (Item each = inMemory.poll(); each != null; each = inMemory.poll()) {
+            if (!(each instanceof Encoded encoded)) {
+                isLeading = false;
+            } else if (isLeading) {
+                leading.accept(encoded.frames());
+            } else {
+                encoded.frames().release();
+            }
+        }
+        if (!spooled.isEmpty()) {
+            spool.delete(spooled.stream().map(Spooled::entry).toList());
+            spooled.clear();
+        }
+        if (loaded != null) {
+            loaded.release();
+            loaded = null;
+        }
+        unreadBytes = 0;
+        if (memoryBytes > 0) {
+            account(-memoryBytes);
+        }
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+}

@@ -1,0 +1,151 @@
+package io.leveret.node.clients;
+
+import io.leveret.node.broker.queue.DeliveryMemory;
+import io.netty.buffer.ByteBuf;
+import java.io.EOFException;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Temporary files for the frames that slow clients have not read yet, one for each buffer. They are never fsynced or recovered,
+ * and are open only during an operation, so they need no file descriptor for each client.
+ *
+ * <p>Thread-safe. Bound: a quarter of the free disk space.
+ */
+public final class SendSpool {
+    private static final Logger LOG = LoggerFactory.getLogger(SendSpool.class);
+    private static final int DISK_SHARE_DIVISOR = 4;
+
+    private final DeliveryMemory memory;
+    private final Path directory;
+    private final Executor worker;
+    private final LongSupplier freeDiskBytes;
+    private final AtomicLong lastNumber = new AtomicLong();
+    private final AtomicLong bytes = new AtomicLong();
+    /** Used only by the worker. */
+    private final byte[] chunk = new byte[64 << 10];
+
+    /** One file. */
+    record Entry(long number, int bytes) {}
+
+    @FunctionalInterface
+    private interface Operation {
+        void run() throws IOException;
+    }
+
+    /**
+     * @param memory accounts for the frames that are not in a file
+     * @param worker runs the file operations, in order
+     */
+    public SendSpool(DeliveryMemory memory, Path directory, Executor worker, LongSupplier freeDiskBytes) {
+        this.memory = memory;
+        this.directory = directory;
+        this.worker = worker;
+        this.freeDiskBytes = freeDiskBytes;
+    }
+
+    /** Deletes the files of an earlier run. Blocks. */
+    public void clear() throws IOException {
+        if (Files.isDirectory(directory)) {
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+                for (Path each : files) {
+                    Files.deleteIfExists(each);
+                }
+            }
+        }
+    }
+
+    DeliveryMemory memory() {
+        return memory;
+    }
+
+    boolean hasCapacity() {
+        return bytes.get() < freeDiskBytes.getAsLong() / DISK_SHARE_DIVISOR;
+    }
+
+    /** Allocates an entry, which must be deleted later. */
+    Entry newEntry(int entryBytes) {
+        bytes.addAndGet(entryBytes);
+        return new Entry(lastNumber.incrementAndGet(), entryBytes);
+    }
+
+    /** The caller must not use the buffer before the stage completes. */
+    CompletionStage<Void> write(Entry entry, ByteBuf frames) {
+        return submit(() -> {
+            if (!Files.isDirectory(directory)) {
+                Files.createDirectories(directory);
+            }
+            try (OutputStream file = new FileOutputStream(path(entry).toFile())) {
+                while (frames.isReadable()) {
+                    int length = Math.min(chunk.length, frames.readableBytes());
+                    frames.readBytes(chunk, 0, length);
+                    file.write(chunk, 0, length);
+                }
+            }
+        });
+    }
+
+    /** Fills an empty buffer. The caller must not use it before the stage completes. */
+    CompletionStage<Void> read(Entry entry, ByteBuf into) {
+        return submit(() -> {
+            try (InputStream file = new FileInputStream(path(entry).toFile())) {
+                while (into.readableBytes() < entry.bytes()) {
+                    int length = file.read(chunk);
+                    if (length < 0) {
+                        throw new EOFException(path(entry).toString());
+                    }
+                    into.writeBytes(chunk, 0, length);
+                }
+            }
+        });
+    }
+
+    void delete(List<Entry> entries) {
+        submit(() -> {
+            for (Entry each : entries) {
+                bytes.addAndGet(-each.bytes());
+                try {
+                    Files.deleteIfExists(path(each));
+                } catch (IOException e) {
+                    LOG.warn("cannot delete the temporary file {}: {}", path(each), e.toString());
+                }
+            }
+        });
+    }
+
+    private Path path(Entry entry) {
+        return directory.resolve(Long.toString(entry.number()));
+    }
+
+    private CompletionStage<Void> submit(Operation operation) {
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        try {
+            worker.execute(() -> {
+                try {
+                    operation.run();
+                    result.complete(null);
+                } catch (IOException e) {
+                    result.completeExceptionally(e);
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            result.completeExceptionally(e);
+        }
+        return result;
+    }
+}

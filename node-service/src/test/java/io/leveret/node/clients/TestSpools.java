@@ -1,0 +1,14 @@
+package io.leveret.node.clients;
+
+import io.leveret.node.broker.queue.DeliveryMemory;
+import java.nio.file.Path;
+
+/** Send spools for brokers without a data directory. */
+public final class TestSpools {
+    private TestSpools() {}
+
+    /** A spool that is always full, so it never writes a file. */
+    public static SendSpool withoutDisk() {
+        return new SendSpool(DeliveryMemory.standalone(), Path.of("unused"), Runnable::run, () -> 0);
+    }
+}
