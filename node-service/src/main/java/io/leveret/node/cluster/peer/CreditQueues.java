@@ -1,6 +1,7 @@
 package io.leveret.node.cluster.peer;
 
 import java.util.ArrayDeque;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,8 @@ final class CreditQueues {
     /** Payload bytes from the moment they enter an outbox until their credit returns. */
     private final AtomicLongArray charged = new AtomicLongArray(PeerClass.COUNT);
 
+    private final AtomicInteger filled = new AtomicInteger();
+
     private long waitingBytes;
     private int relieved;
 
@@ -35,7 +38,15 @@ final class CreditQueues {
     }
 
     void charge(PeerClass trafficClass, int bytes) {
-        charged.addAndGet(trafficClass.ordinal(), bytes);
+        if (charged.addAndGet(trafficClass.ordinal(), bytes) >= trafficClass.windowBytes) {
+            int backfill = trafficClass == PeerClass.LIVE ? 1 << PeerClass.BACKFILL.ordinal() : 0;
+            filled.accumulateAndGet(1 << trafficClass.ordinal() | backfill, (a, b) -> a | b);
+        }
+    }
+
+    /** The classes that a charge has filled since the last call. Credit may have returned before the owner saw them full. */
+    int takeFilled() {
+        return filled.getAndSet(0);
     }
 
     /** Whether senders that can wait must wait. Backfill also waits for live traffic. */

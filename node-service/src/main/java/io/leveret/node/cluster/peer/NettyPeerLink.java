@@ -372,8 +372,9 @@ final class NettyPeerLink implements PeerLink {
         if (waiting.waitingBytes() > limits.waitingBytesMax() && DirectMemory.isScarce() && closeIfBacklogged()) {
             return;
         }
+        int wasBlocked = blocked | waiting.takeFilled();
         int stillBlocked = connection == null ? CreditQueues.ALL : waiting.full();
-        int freed = blocked & ~stillBlocked;
+        int freed = wasBlocked & ~stillBlocked;
         blocked = stillBlocked;
         for (PeerClass each : CLASSES) {
             if ((freed & 1 << each.ordinal()) != 0) {
