@@ -209,8 +209,14 @@ public final class IncomingBodies {
             listener.bodyGranted();
         }
 
+        /** The queue may have stalled during the wait, and this may be the very memory that its other publishers gave up. */
         private void grantedLater() {
-            granted();
+            if (!isReleased && !isStalled && listener.isDestinationStalled()) {
+                share().release(bytes);
+                undecided.addFirst(this);
+            } else {
+                granted();
+            }
             endWait();
         }
 

@@ -188,6 +188,21 @@ class IncomingBodiesTest {
     }
 
     @Test
+    void aBodyWhoseQueueStallsWhileItWaitsPassesItsTurnOn() {
+        Connection first = new Connection();
+        Connection stalling = new Connection();
+        first.announce("first", 12 * MIB);
+        stalling.announce("stalling", 12 * MIB);
+        new Connection().announce("healthy", 12 * MIB);
+
+        stalling.isDestinationStalled = true;
+        first.abandon(first.last);
+
+        assertThat(heard).containsExactly("first granted", "stalling granted", "healthy granted");
+        assertThat(pool.bytes(MessagePool.Use.STALLED)).isEqualTo(12 * MIB);
+    }
+
+    @Test
     void onlyALargeBodyIsRefusedAfterTheTimeout() {
         List<MessagePool.Share> others = crowd();
         Connection large = new Connection();
