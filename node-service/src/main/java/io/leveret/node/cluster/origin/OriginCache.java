@@ -11,9 +11,16 @@ import java.util.function.LongSupplier;
  * evicted pair opens a new origin. Thread-safe; it is locked when an origin opens, grows or closes, not for each message.
  */
 final class OriginCache {
+    /**
+     * A full cache admits one in so many new origins. Publishers to a fanout use their origins in a cycle, so if it admitted all,
+     * each would be evicted just before its next use.
+     */
+    static final int ADMISSION_INTERVAL = 16;
+
     private final Set<Entry> entries = new LinkedHashSet<>();
     private volatile LongSupplier maxBytes = HeapShare.PUBLISHER_STATE::bytes;
     private long totalBytes;
+    private long misses;
 
     /** An origin in the cache. */
     abstract static class Entry {
@@ -28,10 +35,13 @@ final class OriginCache {
         maxBytes = bytes;
     }
 
-    /** Adds an entry, or updates its size. */
-    synchronized void put(Entry entry, int bytes) {
-        remove(entry);
+    /** Adds an entry, or updates its size. @return false if it is not admitted, and must act as if evicted */
+    synchronized boolean put(Entry entry, int bytes) {
+        boolean isNew = !remove(entry);
         long limit = maxBytes.getAsLong();
+        if (bytes > limit || (isNew && totalBytes + bytes > limit && ++misses % ADMISSION_INTERVAL != 0)) {
+            return false;
+        }
         for (Iterator<Entry> oldest = entries.iterator(); totalBytes + bytes > limit && oldest.hasNext(); ) {
             Entry evicted = oldest.next();
             oldest.remove();
@@ -41,11 +51,12 @@ final class OriginCache {
         entries.add(entry);
         entry.chargedBytes = bytes;
         totalBytes += bytes;
+        return true;
     }
 
-    synchronized void remove(Entry entry) {
-        if (entries.remove(entry)) {
-            totalBytes -= entry.chargedBytes;
-        }
+    synchronized boolean remove(Entry entry) {
+        boolean wasCached = entries.remove(entry);
+        totalBytes -= wasCached ? entry.chargedBytes : 0;
+        return wasCached;
     }
 }

@@ -122,7 +122,7 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
         if (core.unanswered() >= chargedSlots) {
             chargedSlots = Math.max(1, 2 * chargedSlots);
             if (!isEvicted && publisher.deadLetterSource() == null) {
-                context.origins.put(this, BASE_BYTES + chargedSlots * SLOT_BYTES);
+                isEvicted = !context.origins.put(this, BASE_BYTES + chargedSlots * SLOT_BYTES);
             }
         }
     }
@@ -199,6 +199,10 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
         core.received(message);
         if (message instanceof OriginMessage.Answered) {
             hasResponseSinceTick = true;
+            if (isEvicted && !isClosed && core.unanswered() == 0) {
+                // Not now, because a local leader may be responding from within a call of the core.
+                here.execute(this::closeIfEvicted);
+            }
             retryNanos = RETRY_NANOS;
         }
         if (!core.isOpen() && !isRetrying) {
