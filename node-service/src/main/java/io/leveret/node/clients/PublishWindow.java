@@ -64,10 +64,10 @@ public final class PublishWindow {
         memory.settle();
     }
 
-    /** @param isReserved see {@link PublishMemory#charge(int, Routed, boolean)} */
+    /** @param isReserved see {@link PublishMemory#charge(int, Routed, boolean, boolean)} */
     Charge add(Routed routed, boolean isReserved) {
         isLastDestinationStalled = routed.isStalled();
-        return add(memory.charge(routed.message().memoryBytes(), routed, isReserved));
+        return add(memory.charge(routed.message().memoryBytes(), routed, isReserved, isLastDestinationStalled));
     }
 
     Charge add(int bytes) {

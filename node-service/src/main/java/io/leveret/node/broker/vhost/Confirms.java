@@ -131,7 +131,7 @@ public final class Confirms implements Publisher {
     private void send(Unsent next) {
         Outcome outcome = next.outcome;
         if (next.routed.receivers() > 1) {
-            outcome.charge = memory().charge(0, next.routed, true);
+            outcome.charge = memory().charge(0, next.routed, true, next.routed.isStalled());
         }
         next.path.send(this, (queue, message) -> expect(outcome, queue), next.routed, next.isRepeated);
         if (next.routed.receivers() == 0) {

@@ -140,14 +140,15 @@ public final class PublishMemory {
      *
      * @param messageBytes 0 if the caller accounts for the message elsewhere
      * @param isReserved whether its copies were reserved with {@link #reserveCopies}
+     * @param isStalled the result of {@link Routed#isStalled}
      */
-    public Charge charge(int messageBytes, Routed routed, boolean isReserved) {
+    public Charge charge(int messageBytes, Routed routed, boolean isReserved, boolean isStalled) {
         Charge charge = new Charge(messageBytes, costPerCopy(routed), routed.receivers(), isReserved);
         activeBytes += isReserved ? messageBytes : charge.bytes();
         int bodyBytes = routed.message().body().length;
         if (bodyBytes > MessagePool.SMALL_BYTES && stalledSurplus() >= bodyBytes) {
             charge.move(); // the body was received there
-        } else if (routed.isStalled()) {
+        } else if (isStalled) {
             charge.moveToStalled();
         }
         settle();
@@ -203,6 +204,14 @@ public final class PublishMemory {
 
     /** Brings the pool up to date. */
     public void settle() {
+        if ((stalledBytes | copyBytes | stalled.reservedBytes() | copies.reservedBytes()) == 0) {
+            active.resize(activeBytes + retainedBytes);
+        } else {
+            settleAllUses();
+        }
+    }
+
+    private void settleAllUses() {
         // A body that was received as stalled stays there while its channel is suspended.
         long retainedAsStalled = Math.min(retainedBytes, stalledSurplus());
         stalled.resize(stalledBytes + retainedAsStalled);
