@@ -28,12 +28,13 @@ public final class MessagePool {
     /** More in flight makes no holder faster. */
     private static final long IN_FLIGHT_BYTES_MAX = 32L << 20;
 
-    /** Each use has this part of the pool, however much the others hold. */
-    private static final int ASSURED_PART = 16;
+    /** Each use has this part of the pool, however much the others hold. They cannot take it. */
+    private static final int ASSURED_PART = 24;
 
     /** In a crowded pool a holder may still have this part of what is free, so that small messages go in batches. */
     private static final int CROWDED_PART = 256;
 
+    private static final Use[] USES = Use.values();
     private static final Holder DEAF = () -> {};
 
     /** What memory is taken for. */
@@ -120,7 +121,13 @@ public final class MessagePool {
     /** What all holders of this use may have now. */
     public synchronized long limit(Use use) {
         long size = bytesMax.getAsLong();
-        return Math.min(use.maxBytes, Math.max(size / ASSURED_PART, (size - total + account(use).used) / use.part));
+        long assured = size / ASSURED_PART;
+        long left = size - total + account(use).used;
+        long keptForOthers = 0;
+        for (Use other : USES) {
+            keptForOthers += other == use ? 0 : Math.max(0, assured - account(other).used);
+        }
+        return Math.min(use.maxBytes, Math.max(assured, Math.min(left / use.part, left - keptForOthers)));
     }
 
     public synchronized boolean isOver(Use use) {
