@@ -47,6 +47,9 @@ public final class MirrorEviction {
         private int checks;
         private int silentChecks;
 
+        /** The node's backlog time at the first check, before a stall could add to it. */
+        private long initialBacklogNanos = -1;
+
         private void count(MirrorNodes.Contact contact) {
             if (checks == 0 || contact.turns() != turns) {
                 silentChecks = checks > 0 && contact.reads() == reads ? silentChecks + 1 : 0;
@@ -90,6 +93,9 @@ public final class MirrorEviction {
      */
     void onMirrorLagging(
             int node, Lag behind, boolean hasSession, List<Integer> others, Predicate<List<Integer>> areEnough) {
+        if (behind.initialBacklogNanos < 0) {
+            behind.initialBacklogNanos = nodes.backlogNanos(node);
+        }
         MirrorNodes.Contact contact = nodes.probe(node);
         if (contact == null || contact.isBusy()) {
             behind.checks = 0;
@@ -101,8 +107,9 @@ public final class MirrorEviction {
         }
         behind.count(contact);
         long distance = ROUND_TRIPS * contact.roundTripNanos() / checkNanos();
-        boolean isSilent =
-                behind.checks >= CHECKS_PER_LAG + distance && behind.silentChecks >= CHECKS_OF_SILENCE + distance;
+        // A node under heavy load pauses for garbage collection and large copies.
+        long grace = distance + behind.initialBacklogNanos / checkNanos();
+        boolean isSilent = behind.checks >= CHECKS_PER_LAG + grace && behind.silentChecks >= CHECKS_OF_SILENCE + grace;
         // A mirror without a session may only be late with the metadata of a new queue or leader.
         boolean isSlow = hasSession
                 && behind.checks >= SLOW_FACTOR * CHECKS_PER_LAG + distance + nodes.backlogNanos(node) / checkNanos();

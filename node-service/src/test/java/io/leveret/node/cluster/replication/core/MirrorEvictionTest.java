@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Node 1 leads. Node 2 answers at once, and node 3 as each test says. */
 class MirrorEvictionTest implements MirrorNodes {
@@ -21,6 +23,7 @@ class MirrorEvictionTest implements MirrorNodes {
     private long reads;
     private long roundTrip;
     private long published;
+    private long backlog;
     private boolean responds;
     private boolean isBusy;
     private boolean isCutOff;
@@ -38,6 +41,11 @@ class MirrorEvictionTest implements MirrorNodes {
         }
         reads += responds ? 1 : 0;
         return new Contact(1, reads, isLinkStalled ? 0 : turns, roundTrip, isBusy);
+    }
+
+    @Override
+    public long backlogNanos(int node) {
+        return backlog;
     }
 
     @Override
@@ -107,6 +115,28 @@ class MirrorEvictionTest implements MirrorNodes {
         assertThat(millisUntilEviction()).isPositive();
         record(3, 1, true, false);
         leader.answer(3, 1, published, published, 0, 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,1000", "true,2000"})
+    void theBacklogOfAMirrorDelaysItsEviction(boolean isResponding, long minMillis) {
+        start(LeaderSettings.DEFAULT, 2, 3);
+        responds = isResponding;
+        backlog = 1_000;
+        publishTo(2);
+
+        assertThat(millisUntilEviction()).isGreaterThan(minMillis);
+    }
+
+    @Test
+    void aBacklogThatGrowsDuringTheSilenceDoesNotDelayTheEviction() {
+        start(LeaderSettings.DEFAULT, 2, 3);
+        publishTo(2);
+        leader.core.checkLag();
+        leader.core.checkLag();
+        backlog = 1_000;
+
+        assertThat(millisUntilEviction()).isBetween(CHECK, 150L);
     }
 
     @Test
