@@ -34,6 +34,9 @@ public enum HeapShare {
     /** What the leaders of a node may have accepted, and one replica node has not stored yet. */
     REPLICATION_WINDOW(1, 32, 16),
 
+    /** Publishes from other nodes that wait for admission. They belong to the {@link #MESSAGES} of their origins. */
+    REMOTE_PUBLISHES(1, 8, 128),
+
     /** The largest body of a restore. The journal and the links to mirrors need room for it, too. */
     RESTORED_BODY(1, 4, 128),
     /** What waits in direct memory for a peer that does not read. Beyond this, a link without progress is closed. */

@@ -25,6 +25,7 @@ class HeapShareTest {
             HeapShare.SETTINGS,
             HeapShare.LARGEST_BODY,
             HeapShare.REPLICATION_WINDOW,
+            HeapShare.REMOTE_PUBLISHES,
             HeapShare.RESTORED_BODY,
             HeapShare.STALLED_LINK);
 

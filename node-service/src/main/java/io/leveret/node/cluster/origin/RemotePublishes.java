@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Thread-safe. Bound: {@link #MAX_WAITING_BYTES}, and the client window of each link.
  */
 final class RemotePublishes {
-    static final long MAX_WAITING_BYTES = 4 * HeapShare.REPLICATION_WINDOW.bytes();
+    static final long MAX_WAITING_BYTES = HeapShare.REMOTE_PUBLISHES.bytes();
 
     /** The memory of a decoded message, besides its bytes. */
     private static final int OVERHEAD_BYTES = 256;

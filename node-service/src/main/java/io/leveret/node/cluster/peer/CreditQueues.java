@@ -29,7 +29,6 @@ final class CreditQueues {
     private final AtomicInteger filled = new AtomicInteger();
 
     private long waitingBytes;
-    private int relieved;
 
     CreditQueues() {
         for (int i = 0; i < waiting.length; i++) {
@@ -103,17 +102,8 @@ final class CreditQueues {
             return false;
         }
         underWay[index] -= bytes;
-        if (charged.getAndAdd(index, -bytes) >= CLASSES[index].windowBytes) {
-            relieved |= 1 << index | (CLASSES[index] == PeerClass.LIVE ? 1 << PeerClass.BACKFILL.ordinal() : 0);
-        }
+        charged.addAndGet(index, -bytes);
         return true;
-    }
-
-    /** Returns the classes that a sender may have found full before the last {@link #release}, a bit for each. */
-    int takeRelieved() {
-        int classes = relieved;
-        relieved = 0;
-        return classes;
     }
 
     long waitingBytes() {

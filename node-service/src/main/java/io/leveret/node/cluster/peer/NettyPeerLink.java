@@ -489,7 +489,6 @@ final class NettyPeerLink implements PeerLink {
         if (type == PeerFrame.CREDIT && payload.remaining() == 9) {
             hasProgressSinceTick = true;
             if (waiting.release(payload.get(), payload.getLong())) {
-                blocked |= waiting.takeRelieved();
                 pump();
             } else {
                 close("protocol error: the peer returned more credit than was in use");

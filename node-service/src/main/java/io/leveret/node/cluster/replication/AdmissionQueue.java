@@ -270,24 +270,27 @@ final class AdmissionQueue {
     }
 
     /**
-     * Nacks the publishes that are past their deadline. Their origins have done so already, and are sending more. Dead
-     * letters have no deadline, so they are admitted.
+     * Nacks the publishes that are past their deadline. Their origins have done so already, and are sending more. A dead
+     * letter has no deadline, so it keeps its place.
      */
     private void shedMarked() {
-        cancelRequest();
-        while (marked > 0) {
+        while (marked > 0 && !isDeadLetter(waiting.element())) {
+            cancelRequest();
             Object entry = remove();
-            if (entry instanceof OriginMessage.Publish publish
-                    && publish.message().origin() == null) {
+            if (entry instanceof OriginMessage.Publish publish) {
                 isShedding = true;
                 leader.accept(publish);
                 isShedding = false;
             } else {
-                scheduler.acquire(windows, cost(entry));
                 admit(entry);
             }
         }
         replica.batchEnd().plan();
+    }
+
+    private static boolean isDeadLetter(Object entry) {
+        return entry instanceof OriginMessage.Publish publish
+                && publish.message().origin() != null;
     }
 
     /** Whether the leader must refuse the publish that it is being given. */

@@ -496,7 +496,8 @@ public final class Leadership implements LeaderOutput, QueueEnd {
 
     @Override
     public long backlogNanos(int node) {
-        return context.unanswered.backlogNanos(node);
+        // A mirror that hangs must leave before the publishes that wait for it are nacked.
+        return Math.min(context.unanswered.backlogNanos(node), context.settings.publishDeadlineNanos() * 3 / 4);
     }
 
     @Override

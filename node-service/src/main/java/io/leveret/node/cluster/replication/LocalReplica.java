@@ -321,15 +321,19 @@ public final class LocalReplica implements ReplicaLoop.Listener {
 
     /** Runs a basic.get. It waits for earlier publishes only if they could change its result. Called on the executor. */
     public void runGet(Runnable get) {
-        if (hasWaitingPublishes() && policy.queue().priorityMax() == 0 && hasReadyMessages()) {
+        if (hasWaitingPublishes() && isHeadFinal()) {
             get.run();
         } else {
             afterPublishes(get);
         }
     }
 
-    private boolean hasReadyMessages() {
-        return leadership != null && leadership.queue().counts().ready() > 0;
+    /** Whether a message is ready, and no later publish can overtake or drop it. */
+    private boolean isHeadFinal() {
+        return leadership != null
+                && policy.queue().priorityMax() == 0
+                && policy.queue().allows(Long.MAX_VALUE, Long.MAX_VALUE)
+                && leadership.queue().counts().ready() > 0;
     }
 
     /** Called on the executor. */

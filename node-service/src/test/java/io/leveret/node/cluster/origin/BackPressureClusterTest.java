@@ -110,14 +110,15 @@ class BackPressureClusterTest {
     @Test
     void copiesThatWaitAtTheLeaderKeepTheirLinkCredit() {
         cluster.node("b").diskHangs(true);
-        List<TestPublisher> publishers = fanOut("c", message('x'), message('y'), message('z'));
+        List<TestPublisher> publishers =
+                fanOut("c", message('v'), message('w'), message('x'), message('y'), message('z'));
         PeerLink link = cluster.link("a", "c");
 
         await().until(() -> LinkProbe.receivedBytes(link) > RemotePublishes.MAX_WAITING_BYTES + 16 * BODY_BYTES);
         await().during(Duration.ofSeconds(1)).until(() -> LinkProbe.waitingBytes(cluster.link("c", "a")) > 0);
 
         cluster.node("b").diskHangs(false);
-        awaitConfirms(publishers, 3);
+        awaitConfirms(publishers, 5);
     }
 
     @Test
