@@ -150,6 +150,7 @@ class RunNodeTest {
         "run-node, JAVA_TOOL_OPTIONS, -Xms128m, , 128, 2304",
         "run-node, JAVA_TOOL_OPTIONS, -Xms128m -Xmx1g, -Xmx256m, 128, 256",
         "run-node, JAVA_TOOL_OPTIONS, -Xms1g -Xmx1g, -Xmx256m, 48, 256",
+        "run-node, JAVA_TOOL_OPTIONS, -Xms1g, -Xmx256m -XX:+UseSerialGC, 48, 256",
         "run-node, JDK_JAVA_OPTIONS, -XX:MaxHeapSize=512m, , 48, 512",
         "run-node, JDK_JAVA_OPTIONS, -XX:MaxRAM=2g -XX:MaxRAMPercentage=50 -XX:InitialRAMPercentage=6.25, , 128, 1024",
         "run-node, _JAVA_OPTIONS, -Xms128m -Xmx1g, , 128, 1024",

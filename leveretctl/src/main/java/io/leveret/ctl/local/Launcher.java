@@ -81,6 +81,10 @@ final class Launcher {
                 "LEVERET_NODES",
                 brokers.stream().map(each -> "127.0.0.1:" + each.controlPort()).collect(Collectors.joining(",")));
         own.put("LEVERET_JAR", programs.admin().toString());
+        // Heap options in Java's own variables are meant for the nodes.
+        own.put(
+                "LEVERET_ADMIN_JAVA_OPTS",
+                "-Xms48m " + setting("LEVERET_ADMIN_JAVA_OPTS", setting("LEVERET_JAVA_OPTS", "-Xmx512m")));
         if (launch(ADMIN, "run-admin", List.of(ADMIN_PORT), own)) {
             Files.write(
                     knownToAdmin(),
