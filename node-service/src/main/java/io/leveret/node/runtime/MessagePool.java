@@ -1,10 +1,10 @@
 package io.leveret.node.runtime;
 
 import java.util.EnumMap;
-import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -79,21 +79,52 @@ public final class MessagePool {
     }
 
     private static final class Account {
+        /** The waiting shares by their wait numbers, which is the order of arrival. */
+        private final NavigableMap<Long, Share> waiters = new TreeMap<>();
+
         /** Without the overdraft, which must not stop the other holders. */
         private long used;
 
         /** Those with a {@link Holder}. */
         private int shares;
 
-        private int waiters;
-
         private @Nullable Share overdrawn;
+
+        /** A lower bound of what the waiters that hold nothing want. */
+        private long minFirstBytes = Long.MAX_VALUE;
+
+        /** A lower bound of what the other waiters would hold after a grant. */
+        private long minTotalBytes = Long.MAX_VALUE;
+
+        /** False only if no waiter is eligible for the overdraft. */
+        private boolean mayWantOverdraft;
+
+        long maxFirstBytes(long limit) {
+            return (limit - used) / 2;
+        }
+
+        long maxTotalBytes(long limit) {
+            long free = limit - used;
+            return Math.min(IN_FLIGHT_BYTES_MAX, Math.max(free - limit / 2, free / CROWDED_PART));
+        }
+
+        boolean mayFitAnyWaiter(long limit) {
+            return (mayWantOverdraft && overdrawn == null)
+                    || minFirstBytes <= maxFirstBytes(limit)
+                    || minTotalBytes <= maxTotalBytes(limit);
+        }
+
+        void recomputeBounds() {
+            minFirstBytes = Long.MAX_VALUE;
+            minTotalBytes = Long.MAX_VALUE;
+            mayWantOverdraft = false;
+            waiters.values().forEach(Share::addToBounds);
+        }
     }
 
     private final LongSupplier bytesMax;
+    /** Guarded by this, like all state of the shares. */
     private final Map<Use, Account> accounts = new EnumMap<>(Use.class);
-    /** In the order they came. Guarded by this, like all state of the shares. */
-    private final Set<Share> waiting = new LinkedHashSet<>();
 
     private long total;
     private long waitCount;
@@ -143,16 +174,32 @@ public final class MessagePool {
     }
 
     public synchronized boolean hasWaiters(Use use) {
-        return account(use).waiters > 0;
+        return !account(use).waiters.isEmpty();
     }
 
     /** A number that identifies the longest current wait for one of these uses; 0 if nobody waits. */
     public synchronized long oldestWait(Set<Use> uses) {
-        return waiting.stream()
-                .filter(each -> uses.contains(each.use))
-                .mapToLong(each -> each.waitNumber)
-                .findFirst()
+        return uses.stream()
+                .filter(this::hasWaiters)
+                .mapToLong(use -> account(use).waiters.firstKey())
+                .min()
                 .orElse(0);
+    }
+
+    /** Wakes the waiters of a use that fit, oldest first. Stops as soon as the bounds of its account rule out the rest. */
+    private void wakeWaiters(Use use) {
+        Account account = account(use);
+        long newest = waitCount;
+        long visited = 0;
+        while (!account.waiters.isEmpty() && account.mayFitAnyWaiter(limit(use))) {
+            Map.Entry<Long, Share> next = account.waiters.higherEntry(visited);
+            if (next == null || next.getKey() > newest) {
+                account.recomputeBounds();
+                return;
+            }
+            visited = next.getKey();
+            next.getValue().wake();
+        }
     }
 
     /** What a share can expect to get while all are busy. */
@@ -286,9 +333,10 @@ public final class MessagePool {
                     account.overdrawn = null;
                 }
                 add(-bytes);
-                if (!waiting.isEmpty()) {
-                    List.copyOf(waiting).forEach(Share::wake);
+                for (Use each : USES) {
+                    wakeWaiters(each);
                 }
+                wake(); // a small message fits once this share is empty, whatever the bounds
             }
         }
 
@@ -327,10 +375,7 @@ public final class MessagePool {
 
         private boolean fitsWithin(long bytes) {
             long limit = limit(use);
-            long free = limit - account.used;
-            return own == 0
-                    ? bytes <= free / 2
-                    : own + bytes <= Math.min(IN_FLIGHT_BYTES_MAX, Math.max(free - limit / 2, free / CROWDED_PART));
+            return own == 0 ? bytes <= account.maxFirstBytes(limit) : own + bytes <= account.maxTotalBytes(limit);
         }
 
         private boolean mayOverdraw() {
@@ -340,17 +385,28 @@ public final class MessagePool {
         /** @param bytes 0: it waits no more */
         private void want(long bytes) {
             if (bytes > 0 && wanted == 0) {
-                waiting.add(this);
-                account.waiters++;
                 waitNumber = ++waitCount;
+                account.waiters.put(waitNumber, this);
             } else if (bytes == 0 && wanted > 0) {
-                waiting.remove(this);
-                account.waiters--;
+                account.waiters.remove(waitNumber);
             }
             wanted = bytes;
+            if (bytes > 0) {
+                addToBounds();
+            }
             if (isStarved != (bytes > 0 && own == 0 && !fits(bytes))) {
                 isStarved = !isStarved;
                 holder.starved(isStarved);
+            }
+        }
+
+        private void addToBounds() {
+            if (own != 0) {
+                account.minTotalBytes = Math.min(account.minTotalBytes, own + wanted);
+                account.mayWantOverdraft |= whenGranted != null;
+            } else if (wanted > SMALL_BYTES) {
+                account.minFirstBytes = Math.min(account.minFirstBytes, wanted);
+                account.mayWantOverdraft = true;
             }
         }
 

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -134,6 +135,58 @@ class MessagePoolTest {
         }
 
         assertThat(told).containsExactly("granted");
+    }
+
+    @Test
+    void aReleaseDoesNotVisitWaitersThatCannotFit() {
+        AtomicInteger limitChecks = new AtomicInteger();
+        MessagePool counted = new MessagePool(() -> {
+            limitChecks.incrementAndGet();
+            return POOL_BYTES;
+        });
+        List<Share> granted = new ArrayList<>();
+        for (int i = 0; i < 1_000; i++) {
+            Share share = counted.share(Use.COPIES);
+            if (share.claim(MIB, () -> granted.add(share))) {
+                granted.add(share);
+            }
+        }
+        limitChecks.set(0);
+
+        for (int i = 0; i < 1_000; i++) {
+            granted.get(i).releaseAll();
+        }
+
+        assertThat(limitChecks.get()).isLessThan(20_000);
+    }
+
+    @Test
+    void noWaiterThatFitsIsLeftAfterARelease() {
+        Random random = new Random(1);
+        long[] own = new long[60];
+        long[] wanted = new long[own.length];
+        List<Share> shares = new ArrayList<>();
+        for (int i = 0; i < own.length; i++) {
+            int index = i;
+            shares.add(pool.share(Use.values()[i % 3], () -> wanted[index] = 0));
+        }
+        for (int step = 0; step < 20_000; step++) {
+            int i = random.nextInt(own.length);
+            if (own[i] > 0 && random.nextInt(3) == 0) {
+                long bytes = random.nextBoolean() ? own[i] : own[i] / 2;
+                own[i] -= bytes;
+                shares.get(i).release(bytes);
+                for (int other = 0; other < own.length; other++) {
+                    assertThat(wanted[other] > 0 && shares.get(other).fits(wanted[other]))
+                            .isFalse();
+                }
+            } else {
+                long bytes = 8 * MIB >> random.nextInt(12);
+                boolean isTaken = shares.get(i).tryTake(bytes);
+                own[i] += isTaken ? bytes : 0;
+                wanted[i] = isTaken ? 0 : bytes;
+            }
+        }
     }
 
     @Test
