@@ -146,7 +146,7 @@ final class BrokerParts {
         clients.serve(new AmqpProtocol(listeners, pairs::answer));
         clients.shareHeapWith(this::definitionBytes);
         store.limits().shareHeapWith(clients::clientBytes);
-        queues.limitPublisherState(() -> HeapShare.publisherStateBeside(objectBytes(), HeapShare.heapBytes()));
+        queues.limitPublisherState(() -> HeapShare.publisherStateLimit(objectBytes(), HeapShare.heapBytes()));
         MemoryHolderLog.start(pool, clients.connections(), loops.all().get(0));
         usage.listenTo(transport, loops.next(), clients.connections());
         clients.connections().forgetDeletedExchanges(store);

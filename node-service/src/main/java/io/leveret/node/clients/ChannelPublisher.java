@@ -42,6 +42,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.Numbering 
     private final PublisherConfirms confirms;
     private final PublisherConfirms.Sink toClient;
     private final BiConsumer<Content, Routed> takeRouted = this::take;
+    private final Runnable windowListener = this::planBatchEnd;
     /** The queues that this channel has published to: they are told when it closes. */
     private final Map<QueueHandle, CopyCounts> queues = new IdentityHashMap<>();
 
@@ -209,6 +210,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.Numbering 
         if (transaction != null) {
             transaction.publish(content, addressed);
         } else if (mustWaitForWindow()) {
+            context.reading().addWindowListener(windowListener);
             windowOpened = new CompletableFuture<>();
             channel.await(windowOpened, nothing -> enqueueOrSuspend(content, addressed));
         } else {
@@ -218,7 +220,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.Numbering 
 
     /**
      * A full window stops the decoding of frames, so this concerns commands that were decoded before. A channel with nothing in
-     * flight may publish, because no response of its own would resume it.
+     * flight may publish, so that a stalled queue of another channel does not suspend it.
      */
     private boolean mustWaitForWindow() {
         return context.reading().isWindowShut() && confirms.waiting() > 0;
@@ -247,10 +249,10 @@ public final class ChannelPublisher implements Publisher, PublishPath.Numbering 
             return null;
         }
         copiesReserved = reserved;
-        context.reading().awaitCopies(true);
+        context.reading().onCopyWaitStarted();
         return reserved.whenComplete((nothing, cancelled) -> context.executor().run(() -> {
             copiesReserved = null;
-            context.reading().awaitCopies(false);
+            context.reading().onCopyWaitEnded();
             if (cancelled == null) {
                 send(content, routed, true);
             }
@@ -357,6 +359,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.Numbering 
             CompletableFuture<Void> opened = windowOpened;
             if (opened != null && !mustWaitForWindow()) {
                 windowOpened = null;
+                context.reading().removeWindowListener(windowListener);
                 opened.complete(null);
             }
         }
@@ -392,6 +395,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.Numbering 
     void close() {
         isClosed = true;
         windowOpened = null;
+        context.reading().removeWindowListener(windowListener);
         if (copiesReserved != null) {
             copiesReserved.cancel(false);
         }

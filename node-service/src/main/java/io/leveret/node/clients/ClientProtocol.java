@@ -31,10 +31,12 @@ public interface ClientProtocol {
         void broken();
 
         /**
-         * How long the connection may outlive its socket to process what it has read; 0 if nothing is left. It gets the buffered
-         * bytes again when its {@link ReadingGate} resumes.
+         * The {@link DrainTimeout} with which the connection outlives its socket to process what it has read; 0 if nothing is
+         * left. It gets the buffered bytes again when its {@link ReadingGate} resumes.
          */
         long drainNanos(boolean hasBufferedBytes);
+
+        ReadingGate reading();
 
         /** The socket is closed, and its bytes are processed or discarded. Called once. */
         void disconnected();

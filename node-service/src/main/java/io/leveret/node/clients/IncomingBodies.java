@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #USUAL_BYTES_MAX} together.
  *
  * <p>While others wait for memory, a client that has stopped sending loses its reservations. A slow client keeps them, as does one
- * that the node is not reading, but they move to {@link Use#STALLED}.
+ * that the node is not reading, but they move to {@link Use#STALLED}. If that is full, a slow client has a deadline.
  */
 public final class IncomingBodies {
     static final int USUAL_BODY_BYTES = 1 << 20;
@@ -35,6 +35,9 @@ public final class IncomingBodies {
 
     /** An upload that takes this long is slow. */
     static final int SLOW_UPLOAD_SECONDS = 2;
+
+    /** How long a slow upload that cannot move to {@link Use#STALLED} may delay others. Less than {@link #MAX_WAIT_SECONDS}. */
+    static final int MAX_BLOCKING_SECONDS = 20;
 
     /** Time is counted in checks, so that a pause of the node does not count against a client. */
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -74,7 +77,7 @@ public final class IncomingBodies {
         /** The node has no memory for the body at present. */
         void bodyRefused();
 
-        /** The client has stopped sending. The listener must release the reservation, and tell the client the reason. */
+        /** The client has stopped, or is too slow. The listener must release the reservation, and tell the client the reason. */
         void onBodyTimedOut(String reason);
     }
 
@@ -146,7 +149,7 @@ public final class IncomingBodies {
         } else {
             secondsWithoutProgress++;
         }
-        List.copyOf(incomplete).forEach(Claim::checkProgress);
+        List.copyOf(incomplete).forEach(claim -> claim.checkProgress(wasReadThroughout));
         if (waiting != null) {
             waiting.checkWait();
         }
@@ -162,6 +165,7 @@ public final class IncomingBodies {
         /** Since the claim began to wait, or was granted. */
         private int seconds;
 
+        private int secondsBlocking;
         private boolean isReleased;
 
         Claim(int bytes, boolean isUsual, BodyListener listener) {
@@ -186,6 +190,9 @@ public final class IncomingBodies {
                 share().take(bytes);
                 granted();
             } else if (share().takeOrRefuse(bytes, false)) {
+                granted();
+            } else if (isStalled && memory.bodyShare(false).takeOrRefuse(bytes, false)) {
+                isStalled = false;
                 granted();
             } else {
                 executor.execute(this::refused);
@@ -240,18 +247,26 @@ public final class IncomingBodies {
             }
         }
 
-        void checkProgress() {
+        void checkProgress(boolean wasRead) {
             seconds++;
             if (isReleased || !(pool.hasWaiters(Use.PUBLISHES) || (isStalled && pool.hasWaiters(Use.STALLED)))) {
                 return;
             }
             if (secondsWithoutProgress >= PROGRESS_TIMEOUT_SECONDS) {
-                listener.onBodyTimedOut("timed out waiting for the rest of a message body of " + bytes
-                        + " bytes: less than " + MIN_PROGRESS_BYTES + " bytes arrived in " + secondsWithoutProgress
-                        + " s while other publishers waited for memory");
-            } else if (secondsWithoutProgress == 0 && seconds >= SLOW_UPLOAD_SECONDS && !isStalled) {
-                isStalled = memory.moveBodyToStalled(bytes);
+                timeOut("less than " + MIN_PROGRESS_BYTES + " bytes arrived in " + secondsWithoutProgress);
+            } else if (seconds >= SLOW_UPLOAD_SECONDS && !isStalled) {
+                isStalled = secondsWithoutProgress == 0 && memory.moveBodyToStalled(bytes);
+                secondsBlocking += wasRead && !isStalled ? 1 : 0;
+                if (secondsBlocking >= MAX_BLOCKING_SECONDS) {
+                    timeOut("it remained incomplete for " + secondsBlocking);
+                }
             }
+        }
+
+        /** @param cause ends with a number of seconds */
+        private void timeOut(String cause) {
+            listener.onBodyTimedOut("timed out waiting for the rest of a message body of " + bytes + " bytes: " + cause
+                    + " s while other publishers waited for memory");
         }
 
         private void refused() {

@@ -64,6 +64,11 @@ public final class PublishWindow {
         memory.settle();
     }
 
+    /** See {@link PublishMemory#close}. */
+    public void close() {
+        memory.close();
+    }
+
     /** @param isReserved see {@link PublishMemory#charge(int, Routed, boolean, boolean)} */
     Charge add(Routed routed, boolean isReserved) {
         isLastDestinationStalled = routed.isStalled();

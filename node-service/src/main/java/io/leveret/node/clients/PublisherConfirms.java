@@ -3,7 +3,6 @@ package io.leveret.node.clients;
 import io.leveret.node.broker.vhost.PublishMemory.Charge;
 import java.util.Arrays;
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +36,7 @@ final class PublisherConfirms {
 
     private long next = 1;
     private int waiting;
-    /** Lower numbers were offered to the stalled part of the pool. */
+    /** Lower numbers have moved to the stalled part of the pool. */
     private long nextUnstalled = 1;
 
     private boolean isAbandoned;
@@ -110,21 +109,21 @@ final class PublisherConfirms {
         }
     }
 
-    /** Moves the memory of the waiting publishes out of the way of other publishers. @return false if none is new */
+    /**
+     * Moves the memory of the waiting publishes out of the way of other publishers. Stops at the first that does not fit, which
+     * the next call retries.
+     *
+     * @return false if none is new
+     */
     boolean moveToStalled() {
         long from = Math.max(first, nextUnstalled);
-        nextUnstalled = next;
-        forEachWaiting(from, Charge::moveToStalled);
-        return from < next;
-    }
-
-    private void forEachWaiting(long from, Consumer<Charge> action) {
-        for (long number = from; number < next; number++) {
-            Charge charge = charges[slot(number)];
-            if (charge != null) {
-                action.accept(charge);
+        for (nextUnstalled = from; nextUnstalled < next; nextUnstalled++) {
+            Charge charge = charges[slot(nextUnstalled)];
+            if (charge != null && !charge.moveToStalled()) {
+                break;
             }
         }
+        return from < nextUnstalled;
     }
 
     private Charge charge(int slot) {
@@ -158,7 +157,12 @@ final class PublisherConfirms {
      */
     void abandon() {
         isAbandoned = true;
-        forEachWaiting(first, window::remove);
+        for (long number = first; number < next; number++) {
+            Charge charge = charges[slot(number)];
+            if (charge != null) {
+                window.remove(charge);
+            }
+        }
         waiting = 0;
     }
 

@@ -2,6 +2,8 @@ package io.leveret.node.clients;
 
 import io.leveret.node.runtime.Cancellable;
 import io.netty.channel.Channel;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 public final class ReadingGate {
     private final Channel socket;
     private final PublishWindow window;
+    /** One for each channel that is suspended until the window opens. */
+    private final List<Runnable> windowListeners = new ArrayList<>(0);
+
     private int longBacklogs;
     private int publishesAwaitingCopies;
     /** The socket is not read until these have run, or undecoded bytes would pile up. */
@@ -78,6 +83,18 @@ public final class ReadingGate {
         if (isWindowShut && window.isHalfEmpty()) {
             isWindowShut = false;
             scheduleResume();
+            List.copyOf(windowListeners).forEach(Runnable::run);
+        }
+    }
+
+    /** Registers a publish that waits for the window. The listener runs whenever the window opens, until it is removed. */
+    void addWindowListener(Runnable listener) {
+        windowListeners.add(listener);
+    }
+
+    void removeWindowListener(Runnable listener) {
+        if (windowListeners.remove(listener)) {
+            scheduleResume();
         }
     }
 
@@ -85,14 +102,15 @@ public final class ReadingGate {
         return isWindowShut;
     }
 
-    /** A publish begins (true) or ends to wait for memory for its copies. */
-    void awaitCopies(boolean isWaiting) {
-        publishesAwaitingCopies += isWaiting ? 1 : -1;
-        if (isWaiting) {
-            update();
-        } else {
-            scheduleResume();
-        }
+    /** A publish starts to wait for memory for its copies. */
+    void onCopyWaitStarted() {
+        publishesAwaitingCopies++;
+        update();
+    }
+
+    void onCopyWaitEnded() {
+        publishesAwaitingCopies--;
+        scheduleResume();
     }
 
     private void scheduleResume() {
@@ -114,7 +132,12 @@ public final class ReadingGate {
     /** Whether a pause holds back a publish, or the bytes that are left in the buffer. */
     public boolean hasPausedInput(boolean hasBufferedBytes) {
         boolean isReplayDue = isWindowShut || scheduledResumes > (isReplaying ? 1 : 0);
-        return !isClosing && (publishesAwaitingCopies > 0 || (hasBufferedBytes && isReplayDue));
+        return hasWaitingPublish() || (!isClosing && hasBufferedBytes && isReplayDue);
+    }
+
+    /** Whether a decoded publish waits for the window, or for memory for its copies. */
+    boolean hasWaitingPublish() {
+        return publishesAwaitingCopies > 0 || !windowListeners.isEmpty();
     }
 
     boolean isWaitingForMemory() {

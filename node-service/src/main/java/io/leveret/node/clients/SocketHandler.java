@@ -42,8 +42,6 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
     @Nullable
     private ByteBuf rest;
 
-    private @Nullable ContainedExecutor executor;
-
     /** Set while the socket is closed, and the connection still processes what it has read. */
     private @Nullable Cancellable drainTimeout;
 
@@ -62,7 +60,6 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
         }
         ContainedExecutor contained =
                 new ContainedExecutor(loops.of(ctx.channel()), cause -> broken(ctx.channel(), cause));
-        executor = contained;
         ctx.channel().attr(REPLAY).set(() -> readRest(ctx));
         connection = connections.apply(contained);
     }
@@ -112,11 +109,19 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         long drainNanos = connection == null ? 0 : connection.drainNanos(rest != null);
-        if (drainNanos > 0 && executor != null) {
-            drainTimeout = executor.schedule(this::disconnect, drainNanos);
+        if (connection != null && drainNanos > 0) {
+            drainTimeout = new DrainTimeout(connection.reading(), () -> onDrainTimeout(ctx.channel()), drainNanos);
         } else {
             disconnect();
         }
+    }
+
+    private void onDrainTimeout(Channel socket) {
+        LOG.warn(
+                "connection from {} made no progress after its socket closed; dropping its waiting commands and {} undecoded bytes",
+                Endpoints.client(socket),
+                rest == null ? 0 : rest.readableBytes());
+        disconnect();
     }
 
     private void disconnect() {

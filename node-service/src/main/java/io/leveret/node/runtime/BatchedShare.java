@@ -7,7 +7,7 @@ package io.leveret.node.runtime;
  */
 public final class BatchedShare {
     private final MessagePool.Share share;
-    private final long stepBytes;
+    private long stepBytes;
     private long reservedBytes;
 
     public BatchedShare(MessagePool.Share share, long stepBytes) {
@@ -26,6 +26,11 @@ public final class BatchedShare {
 
     public long reservedBytes() {
         return reservedBytes;
+    }
+
+    /** Makes every later {@link #resize} exact. */
+    public void stopBatching() {
+        stepBytes = 1;
     }
 
     public void resize(long bytes) {

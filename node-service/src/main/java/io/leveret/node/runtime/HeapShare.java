@@ -11,7 +11,7 @@ public enum HeapShare {
     DEFINITIONS(1, 2),
     /** Connections, channels and consumers. */
     CLIENTS(1, 2),
-    /** The state for each pair of a publisher and a queue. It uses what {@link #OBJECTS} leave: see {@link #publisherStateBeside}. */
+    /** The state for each pair of a publisher and a queue. It uses what {@link #OBJECTS} leave: see {@link #publisherStateLimit}. */
     PUBLISHER_STATE(1, 8),
     /** The large policies or parameters of one kind, or the permissions of a vhost. */
     SETTINGS(1, 16),
@@ -77,8 +77,8 @@ public enum HeapShare {
                 OBJECTS_AND_MESSAGES.of(heapBytes) - Math.min(objectBytes, OBJECTS.of(heapBytes)));
     }
 
-    /** The size of {@link #PUBLISHER_STATE} while definitions and clients take so much. It keeps at least an eighth. */
-    public static long publisherStateBeside(long objectBytes, long heapBytes) {
+    /** The size of {@link #PUBLISHER_STATE} for the given size of definitions and clients: at least 1/8 of its maximum. */
+    public static long publisherStateLimit(long objectBytes, long heapBytes) {
         long most = PUBLISHER_STATE.of(heapBytes);
         return Math.max(most / 8, Math.min(most, OBJECTS.of(heapBytes) - objectBytes));
     }

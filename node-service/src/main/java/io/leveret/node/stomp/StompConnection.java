@@ -7,6 +7,7 @@ import io.leveret.node.clients.ClientProtocol;
 import io.leveret.node.clients.ClientServer;
 import io.leveret.node.clients.ConnectionContext;
 import io.leveret.node.clients.ConnectionStatistics;
+import io.leveret.node.clients.DrainTimeout;
 import io.leveret.node.clients.Endpoints;
 import io.leveret.node.clients.Entrance;
 import io.leveret.node.clients.HeartbeatTimer;
@@ -37,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * One client connection. Used on the event loop of its socket.
  *
  * <p>Unlike in AMQP, a client may send frames without waiting for any answer, and then close its socket. So the connection
- * outlives its socket until the frames that have arrived are done, for {@link #DRAINING_NANOS_MAX} at most.
+ * outlives its socket until the frames that have arrived are done, or its {@link DrainTimeout} expires.
  *
  * <p>Bound: before the login, {@link #EARLY_BYTES_MAX} are decoded. The {@link ReadingGate} bounds what is read after it.
  */
@@ -343,6 +344,11 @@ final class StompConnection
     }
 
     @Override
+    public ReadingGate reading() {
+        return reading;
+    }
+
+    @Override
     public void disconnected() {
         isDisconnected = true;
         out.discard();
@@ -360,8 +366,11 @@ final class StompConnection
     }
 
     private void drain(StompChannel open) {
-        restartTimer(
-                () -> giveUp("was closed by its client, and its last frames did not complete"), DRAINING_NANOS_MAX);
+        timeout.cancel();
+        timeout = new DrainTimeout(
+                reading,
+                () -> giveUp("was closed by its client, and its last frames did not complete"),
+                DRAINING_NANOS_MAX);
         open.afterFrames(() -> {
             LOG.info("{} connection {} closed by its client without DISCONNECT", transport.name(), name());
             close();
@@ -370,7 +379,7 @@ final class StompConnection
 
     private void finish() {
         timeout.cancel();
-        window.settle();
+        window.close();
         if (context != null) {
             login().entrance().closed(this, context);
         }

@@ -157,6 +157,34 @@ class IncomingBodiesTest {
     }
 
     @Test
+    void aSlowClientThatCannotMoveAsideHasADeadline() {
+        pool.share(MessagePool.Use.STALLED).take(32 * MIB);
+        IncomingBodies.Reservation body = new Connection().announce("slow", 16 * MIB);
+        new Connection().announce("waiting", 16 * MIB);
+
+        for (int second = 0; second <= IncomingBodies.MAX_BLOCKING_SECONDS; second++) {
+            assertThat(heard).containsExactly("slow granted");
+            body.onReceived(second % 4 == 0 ? IncomingBodies.MIN_PROGRESS_BYTES : 0);
+            loop.advanceMillis(1000);
+        }
+
+        assertThat(heard).endsWith("slow timed out", "waiting granted");
+    }
+
+    @Test
+    void anInterleavedBodyForAStalledQueueFallsBackToTheMemoryForPublishes() {
+        Connection connection = new Connection();
+        connection.isDestinationStalled = true;
+        IncomingBodies.Reservation first = connection.announce("first", 2 * MIB);
+        IncomingBodies.Reservation second = connection.announce("second", 7 * MIB);
+
+        assertThat(heard).containsExactly("first granted", "second granted");
+        connection.abandon(first);
+        connection.abandon(second);
+        assertThat(pool.bytes()).isZero();
+    }
+
+    @Test
     void aClientThatIsNotReadKeepsItsMemory() {
         Connection blocked = new Connection();
         blocked.announce("blocked", HUGE);

@@ -15,8 +15,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class PublisherConfirmsTest {
-    private final PublishWindow window =
-            new PublishWindow(new MessagePool(HeapShare.MESSAGES::bytes), () -> false, new ManualExecutor());
+    private final MessagePool pool = new MessagePool(HeapShare.MESSAGES::bytes);
+    private final PublishWindow window = new PublishWindow(pool, () -> false, new ManualExecutor());
     private final PublisherConfirms confirms = new PublisherConfirms(window);
 
     @Test
@@ -26,6 +26,31 @@ class PublisherConfirmsTest {
         answer(1, 2, 3);
         assertThat(collect()).containsExactly("ack 3 multiple");
         assertThat(window.messages()).isZero();
+    }
+
+    @Test
+    void aFailedMoveToStalledIsRetried() {
+        MessagePool.Share others = pool.share(MessagePool.Use.STALLED);
+        others.take(HeapShare.MESSAGES.bytes());
+        confirms.routed(confirms.open(window.add(100_000)), 1);
+        assertThat(confirms.moveToStalled()).isFalse();
+
+        others.close();
+
+        assertThat(confirms.moveToStalled()).isTrue();
+        assertThat(pool.bytes(MessagePool.Use.STALLED)).isEqualTo(100_000);
+    }
+
+    @Test
+    void aClosedConnectionIsAccountedForExactly() {
+        confirms.routed(confirms.open(window.add(1_000)), 1);
+        confirms.abandon();
+
+        window.close();
+
+        assertThat(pool.bytes()).isEqualTo(1_000);
+        answer(1);
+        assertThat(pool.bytes()).isZero();
     }
 
     @Test

@@ -58,7 +58,7 @@ class HeapShareTest {
     @ParameterizedTest
     @CsvSource({"0,32", "128,32", "144,16", "160,4", "300,4"})
     void publisherStateGivesWayToObjects(long objectMebibytes, long stateMebibytes) {
-        assertThat(HeapShare.publisherStateBeside(objectMebibytes << 20, 256 << 20))
+        assertThat(HeapShare.publisherStateLimit(objectMebibytes << 20, 256 << 20))
                 .isEqualTo(stateMebibytes << 20);
     }
 

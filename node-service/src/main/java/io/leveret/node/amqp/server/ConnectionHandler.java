@@ -17,6 +17,7 @@ import io.leveret.node.clients.ClientServer;
 import io.leveret.node.clients.ConnectionContext;
 import io.leveret.node.clients.ConnectionRegistry;
 import io.leveret.node.clients.ConnectionStatistics;
+import io.leveret.node.clients.DrainTimeout;
 import io.leveret.node.clients.Endpoints;
 import io.leveret.node.clients.Entrance;
 import io.leveret.node.clients.HeartbeatTimer;
@@ -217,7 +218,7 @@ final class ConnectionHandler
             LOG.info("connection {} closed by its client", endpoints.name());
             state = ConnectionState.LEAVING;
             reading.closing();
-            timeout = executor.schedule(this::sayGoodbye, LEAVING_NANOS_MAX);
+            timeout = new DrainTimeout(reading, this::sayGoodbye, LEAVING_NANOS_MAX);
             channels().leave(this::left);
         } else if (method instanceof ConnectionMethod.UpdateSecret update) {
             updateSecret(update);
@@ -253,7 +254,7 @@ final class ConnectionHandler
     private void sayGoodbye() {
         if (state == ConnectionState.LEAVING && channels().hasHeldPublishes()) {
             // A client without confirms takes close-ok as a sign that its publishes were routed.
-            drop("was closed while its publishes waited for memory, or for this node to reach a majority");
+            drop("was closed while its publishes waited for this node to reach a majority");
         } else if (state == ConnectionState.LEAVING) {
             state = ConnectionState.LEFT;
             endChannels(); // the commands of some may have taken too long
@@ -477,6 +478,11 @@ final class ConnectionHandler
     }
 
     @Override
+    public ReadingGate reading() {
+        return reading;
+    }
+
+    @Override
     public void disconnected() {
         if (isBlocked()) {
             LOG.warn(
@@ -485,11 +491,15 @@ final class ConnectionHandler
         } else if (state == ConnectionState.RUNNING) {
             LOG.warn("connection {}: client unexpectedly closed TCP connection", endpoints.name());
         }
+        if (state != ConnectionState.DROPPED && channels != null && channels.hasHeldPublishes()) {
+            LOG.warn("connection {} closed while its publishes waited; they are dropped", endpoints.name());
+        }
         state = ConnectionState.GONE;
         timeout.cancel();
         heartbeats.stop();
         held.forget();
         endChannels();
+        window.close();
         buffer.discard();
         ConnectionContext was = context;
         if (was != null) {

@@ -39,6 +39,9 @@ public final class Confirms implements Publisher {
     private @Nullable CompletableFuture<Void> reservation;
     private long lastNumber;
     private long lastStalledNumber;
+    /** The copy that last failed to move. It is retried first, so that each stalled queue does not cause a scan. */
+    private long unmovedNumber;
+
     private boolean isSending;
     private boolean isClosing;
 
@@ -57,10 +60,8 @@ public final class Confirms implements Publisher {
             }
         }
 
-        void moveToStalled() {
-            if (outcome.charge != null) {
-                outcome.charge.moveToStalled();
-            }
+        boolean moveToStalled() {
+            return outcome.charge == null || outcome.charge.moveToStalled();
         }
     }
 
@@ -108,7 +109,7 @@ public final class Confirms implements Publisher {
         if (routed.receivers() <= 1) {
             return true;
         } else if (reservation == null) {
-            if (routed.isStalled() && memory().isStalledLimitReached()) {
+            if (memory().isStalledLimitReached() && routed.isStalled()) {
                 return false;
             }
             reservation = memory().reserveCopies(PublishMemory.copyCost(routed));
@@ -185,13 +186,23 @@ public final class Confirms implements Publisher {
 
     @Override
     public void onQueueStalled() {
-        if (memory != null && lastStalledNumber != lastNumber) {
-            lastStalledNumber = lastNumber;
-            unanswered.values().forEach(Copy::moveToStalled);
+        Copy unmoved = unanswered.get(unmovedNumber);
+        if (memory == null || lastStalledNumber == lastNumber || (unmoved != null && !unmoved.moveToStalled())) {
+            return;
         }
+        for (Map.Entry<Long, Copy> each : unanswered.entrySet()) {
+            if (!each.getValue().moveToStalled()) {
+                unmovedNumber = each.getKey();
+                return;
+            }
+        }
+        lastStalledNumber = lastNumber;
     }
 
-    /** Tells the queues, after the waiting messages. What others publish again gets no answer any more. */
+    /**
+     * Notifies the queues once the waiting messages are sent. If another publisher continues this one, drops them instead, and
+     * ignores outstanding responses.
+     */
     public void close() {
         if (isContinuedByOthers) {
             unanswered.values().forEach(Copy::releaseMemory);
@@ -201,6 +212,9 @@ public final class Confirms implements Publisher {
                 reservation.cancel(false);
                 reservation = null;
             }
+        }
+        if (memory != null) {
+            memory.close();
         }
         isClosing = true;
         sendWaiting();

@@ -211,6 +211,14 @@ public final class PublishMemory {
         }
     }
 
+    /** Reports the remaining charges exactly from now on, because no limit bounds the number of closed publishers. */
+    public void close() {
+        active.stopBatching();
+        copies.stopBatching();
+        stalled.stopBatching();
+        settle();
+    }
+
     private void settleAllUses() {
         // A body that was received as stalled stays there while its channel is suspended.
         long retainedAsStalled = Math.min(retainedBytes, stalledSurplus());
@@ -281,12 +289,13 @@ public final class PublishMemory {
             settle();
         }
 
-        /** Moves the charge to {@link Use#STALLED}, unless that is full. */
-        public void moveToStalled() {
+        /** Moves the charge to {@link Use#STALLED}. Idempotent. @return false if that is full */
+        public boolean moveToStalled() {
             if (!isStalled && pool.fitsIntoStalled(bytes())) {
                 move();
                 settle();
             }
+            return isStalled;
         }
 
         private void move() {

@@ -65,6 +65,21 @@ class ConfirmsTest extends VhostFixture {
     }
 
     @Test
+    void aFailedMoveToStalledIsRetried() {
+        MessagePool.Share others = pool.share(MessagePool.Use.STALLED);
+        others.take(8 << 20);
+        fanout.forEach(each -> each.isStalled = true);
+        Confirms confirms = publishToFanout(1, true);
+        confirms.onQueueStalled();
+        assertThat(pool.bytes(MessagePool.Use.COPIES)).isPositive();
+
+        others.close();
+        confirms.onQueueStalled();
+
+        assertThat(pool.bytes(MessagePool.Use.COPIES)).isZero();
+    }
+
+    @Test
     void aStalledQueueHoldsOnlyItsOwnCopies() {
         fanout.get(0).isStalled = true;
 
