@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.MessageProperties;
+import io.leveret.system.capacity.ThrottledClient.Pace;
 import io.leveret.system.harness.Cluster;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -199,8 +200,11 @@ class BackPressureIT {
                     channel.waitForConfirmsOrDie(60_000);
                 }
             }
-            try (var one = new StuckConsumer(cluster.amqpPort(1), "unread");
-                    var two = new StuckConsumer(cluster.amqpPort(1), "unread")) {
+            try (var one = new ThrottledClient(cluster.amqpPort(1), "/", Pace.STALLED);
+                    var two = new ThrottledClient(cluster.amqpPort(1), "/", Pace.STALLED)) {
+                for (ThrottledClient each : List.of(one, two)) {
+                    each.connection().createChannel().basicConsume("unread", false, (tag, message) -> {}, tag -> {});
+                }
                 Awaitility.await().until(() -> channel.consumerCount("unread") == 2);
                 Awaitility.await()
                         .during(Duration.ofSeconds(2))
