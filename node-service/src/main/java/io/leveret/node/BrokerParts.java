@@ -171,7 +171,8 @@ final class BrokerParts {
         DeliveryMemory deliveries = new DeliveryMemory(pool);
         base.replicas().setDeliveryMemory(deliveries);
         WorkerPool worker = opened.add(new WorkerPool("send-spool", 1, MAX_PENDING_SPOOL_OPERATIONS));
-        SendSpool spool = new SendSpool(deliveries, base.data().resolve("send-spool"), worker, disk::freeBytes);
+        SendSpool spool = opened.add(new SendSpool(
+                deliveries, base.data().resolve("send-spool"), worker, () -> disk.freeBytes() - disk.lowBytes()));
         spool.clear();
         return spool;
     }

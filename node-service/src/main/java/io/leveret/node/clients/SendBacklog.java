@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The frames of one connection that its socket cannot accept yet, in order. They count against {@link DeliveryMemory}. If others
  * need that memory and the client does not catch up within one check interval, they move to the {@link SendSpool}. So no client,
- * however slow, delays the deliveries to others for longer than that.
+ * however slow, delays the deliveries to others for longer than that. If the spool is full, fails or hangs, a client that blocks
+ * others is disconnected after a few seconds.
  *
  * <pre>
  * socket ◄── spooled ◄── in memory ◄── add
@@ -25,9 +26,10 @@ import org.slf4j.LoggerFactory;
 final class SendBacklog {
     private static final Logger LOG = LoggerFactory.getLogger(SendBacklog.class);
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    /** While the spool is full, a client may keep memory from others for as long as the send timeout. */
-    private static final long MAX_BLOCKING_CHECKS =
-            TimeUnit.SECONDS.toNanos(UnreadWatch.SILENT_SECONDS_MAX) / CHECK_NANOS;
+    /** How long a client may block others while its frames cannot move to the spool. */
+    private static final long MAX_BLOCKING_CHECKS = TimeUnit.SECONDS.toNanos(3) / CHECK_NANOS;
+    /** A smaller backlog gets twice the time, because disconnecting the large ones usually suffices. */
+    private static final int LARGE_BACKLOG_BYTES = 1 << 20;
 
     private static final int SPOOL_BUFFER_BYTES = 256 << 10;
     private static final int MAX_PENDING_WRITES = 8;
@@ -44,12 +46,14 @@ final class SendBacklog {
     private long memoryBytes;
     private long unreadBytes;
     private int pendingWrites;
+    private int failedWrites;
     private int blockingChecks;
     private boolean isLoading;
     private boolean isSpilling;
     private boolean isCheckScheduled;
     private boolean hasCaughtUp;
     private boolean isSpillLogged;
+    private boolean isFailureLogged;
     private boolean isClosed;
 
     /** The connection. */
@@ -61,7 +65,7 @@ final class SendBacklog {
         /** Called when {@link #poll} has frames again, after it returned null. */
         void onFramesLoaded();
 
-        void disconnect();
+        void disconnect(String reason);
     }
 
     /** Encodes a large body piece by piece. */
@@ -87,7 +91,17 @@ final class SendBacklog {
         }
     }
 
-    private record Spooled(SendSpool.Entry entry, int unreadBytes) {}
+    private static final class Spooled {
+        private final SendSpool.Entry entry;
+        private final int unreadBytes;
+        /** The frames, if the file could not be written. */
+        private @Nullable ByteBuf unwritten;
+
+        Spooled(SendSpool.Entry entry, int unreadBytes) {
+            this.entry = entry;
+            this.unreadBytes = unreadBytes;
+        }
+    }
 
     SendBacklog(Owner owner, SerialExecutor executor, SendSpool spool) {
         this.owner = owner;
@@ -168,39 +182,53 @@ final class SendBacklog {
         if (inMemory.isEmpty()) {
             isSpilling = false;
             hasCaughtUp |= spooled.isEmpty();
-            blockingChecks = 0;
         }
     }
 
     private @Nullable ByteBuf pollSpooled() {
-        ByteBuf frames = loaded;
+        if (isLoading) {
+            return null;
+        }
+        Spooled first = spooled.element();
+        ByteBuf frames = loaded == null ? first.unwritten : loaded;
         if (frames != null) {
+            if (frames == first.unwritten) {
+                failedWrites--;
+                account(-frames.capacity());
+            }
             loaded = null;
-            Spooled first = spooled.remove();
-            unreadBytes -= first.unreadBytes();
-            spool.delete(List.of(first.entry()));
-        } else if (!isLoading) {
+            spooled.remove();
+            unreadBytes -= first.unreadBytes;
+            spool.delete(List.of(first.entry));
+        } else {
             isLoading = true;
-            SendSpool.Entry entry = spooled.element().entry();
-            ByteBuf into = owner.allocate(entry.bytes());
-            spool.read(entry, into).whenComplete((done, failure) -> executor.execute(() -> onLoaded(into, failure)));
+            ByteBuf into = owner.allocate(first.entry.bytes());
+            spool.read(first.entry, into)
+                    .whenComplete((done, failure) -> executor.execute(() -> onLoaded(into, failure)));
         }
         return frames;
     }
 
     private void onLoaded(ByteBuf frames, @Nullable Throwable failure) {
-        if (isClosed || failure != null) {
+        if (isClosed) {
             frames.release();
-            onSpoolResult(failure);
-        } else {
-            isLoading = false;
-            loaded = frames;
-            owner.onFramesLoaded();
+            return;
         }
+        if (spooled.element().unwritten != null) {
+            frames.release();
+        } else if (failure == null) {
+            loaded = frames;
+        } else {
+            frames.release();
+            owner.disconnect("has unsent data in a temporary file that cannot be read (" + failure + ")");
+            return;
+        }
+        isLoading = false;
+        owner.onFramesLoaded();
     }
 
     private void scheduleCheck() {
-        if (!isCheckScheduled && !inMemory.isEmpty()) {
+        if (!isCheckScheduled && memoryBytes > 0) {
             isCheckScheduled = true;
             hasCaughtUp = false;
             executor.schedule(this::check, CHECK_NANOS);
@@ -209,42 +237,54 @@ final class SendBacklog {
 
     private void check() {
         isCheckScheduled = false;
-        if (hasCaughtUp || inMemory.isEmpty() || !spool.memory().isBacklogContended(memoryBytes)) {
-            blockingChecks = 0;
-        } else if (spool.hasCapacity()) {
+        boolean isHolding = !hasCaughtUp && memoryBytes > 0;
+        blockingChecks = isHolding && spool.memory().isBacklogBlocking() ? blockingChecks + 1 : 0;
+        if (blockingChecks > (memoryBytes >= LARGE_BACKLOG_BYTES ? 1 : 2) * MAX_BLOCKING_CHECKS) {
+            owner.disconnect("blocks other clients with " + memoryBytes + " unsent bytes, and " + spoolProblem());
+            return;
+        }
+        if (isHolding && canSpill() && spool.memory().isBacklogContended(memoryBytes)) {
             if (!isSpillLogged) {
                 isSpillLogged = true;
                 LOG.info("client {} reads slowly: moving {} unsent bytes to disk", owner.name(), memoryBytes);
             }
             isSpilling = true;
             spill();
-        } else if (++blockingChecks > MAX_BLOCKING_CHECKS) {
-            LOG.warn("client {} holds {} unsent bytes, and the disk has no space for them", owner.name(), memoryBytes);
-            owner.disconnect();
-            return;
         }
         scheduleCheck();
     }
 
+    private boolean canSpill() {
+        return failedWrites == 0 && spool.hasCapacity();
+    }
+
+    private String spoolProblem() {
+        if (failedWrites > 0) {
+            return "they cannot be written to disk";
+        }
+        return spool.hasCapacity() ? "the disk is not responding" : "the disk has no space for them";
+    }
+
     private void spill() {
-        while (isSpilling && pendingWrites < MAX_PENDING_WRITES && spool.hasCapacity()) {
+        while (isSpilling && pendingWrites < MAX_PENDING_WRITES && canSpill()) {
             ByteBuf frames = owner.allocate((int) Math.min(SPOOL_BUFFER_BYTES, memoryBytes));
             int unread = 0;
             while (!inMemory.isEmpty() && frames.readableBytes() < SPOOL_BUFFER_BYTES / 2) {
                 unread += moveFirst(frames);
             }
-            SendSpool.Entry entry = spool.newEntry(frames.readableBytes());
-            spooled.add(new Spooled(entry, unread));
+            Spooled next = new Spooled(spool.newEntry(frames.readableBytes()), unread);
+            spooled.add(next);
             int capacity = frames.capacity();
             pendingWrites++;
             spool.memory().addBacklog(capacity);
-            spool.write(entry, frames).whenComplete((done, failure) -> {
-                frames.release();
-                spool.memory().addBacklog(-capacity);
-                executor.execute(() -> {
-                    pendingWrites--;
-                    onSpoolResult(failure);
-                });
+            spool.write(next.entry, frames).whenComplete((done, failure) -> {
+                if (failure == null) {
+                    frames.release();
+                    spool.memory().addBacklog(-capacity);
+                    executor.execute(this::onWritten);
+                } else {
+                    executor.execute(() -> onWriteFailed(next, frames, failure));
+                }
             });
         }
     }
@@ -267,17 +307,28 @@ final class SendBacklog {
         return bytes;
     }
 
-    private void onSpoolResult(@Nullable Throwable failure) {
-        if (isClosed) {
+    private void onWritten() {
+        pendingWrites--;
+        blockingChecks = 0;
+        spill();
+    }
+
+    /** Keeps the frames in memory, so a client that reads still gets them. */
+    private void onWriteFailed(Spooled failed, ByteBuf frames, Throwable failure) {
+        pendingWrites--;
+        if (!spooled.contains(failed) || (failed == spooled.peek() && loaded != null)) {
+            spool.memory().addBacklog(-frames.capacity());
+            frames.release();
             return;
         }
-        if (failure == null) {
-            spill();
-        } else {
-            LOG.warn("cannot use the temporary files of client {}: {}", owner.name(), failure.toString());
-            isSpilling = false;
-            owner.disconnect();
+        if (!isFailureLogged) {
+            isFailureLogged = true;
+            LOG.warn("cannot write the temporary files of client {}: {}", owner.name(), failure.toString());
         }
+        failedWrites++;
+        failed.unwritten = frames.readerIndex(0);
+        memoryBytes += frames.capacity();
+        scheduleCheck();
     }
 
     /**
@@ -299,7 +350,12 @@ final class SendBacklog {
             }
         }
         if (!spooled.isEmpty()) {
-            spool.delete(spooled.stream().map(Spooled::entry).toList());
+            for (Spooled each : spooled) {
+                if (each.unwritten != null) {
+                    each.unwritten.release();
+                }
+            }
+            spool.delete(spooled.stream().map(each -> each.entry).toList());
             spooled.clear();
         }
         if (loaded != null) {

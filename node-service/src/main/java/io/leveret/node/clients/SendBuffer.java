@@ -10,6 +10,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +44,7 @@ public final class SendBuffer implements UnreadWatch.Sending {
     private final Channel socket;
     private final SerialExecutor executor;
     private final Runnable whenWritable;
-    private final Runnable giveUp;
+    private final Consumer<String> giveUp;
     private final UnreadWatch unread;
     private final ReadingGate reading;
     private final Runnable flush = this::flush;
@@ -84,15 +85,15 @@ public final class SendBuffer implements UnreadWatch.Sending {
         }
 
         @Override
-        public void disconnect() {
-            giveUp.run();
+        public void disconnect(String reason) {
+            giveUp.accept(reason);
         }
     }
 
     /**
      * @param reading is stopped while the client leaves too much unread
      * @param whenWritable runs on the loop when queues may deliver more after {@link #isWritable} was false
-     * @param giveUp runs on the loop when the client has read nothing for too long
+     * @param giveUp closes the connection; runs on the loop, with the reason for the log
      */
     public SendBuffer(
             Channel socket,
@@ -100,7 +101,7 @@ public final class SendBuffer implements UnreadWatch.Sending {
             ReadingGate reading,
             SendSpool spool,
             Runnable whenWritable,
-            Runnable giveUp) {
+            Consumer<String> giveUp) {
         this.socket = socket;
         this.executor = executor;
         this.whenWritable = whenWritable;
@@ -108,7 +109,8 @@ public final class SendBuffer implements UnreadWatch.Sending {
         this.reading = reading;
         this.backlog = new SendBacklog(new BacklogOwner(), executor, spool);
         socket.config().setWriteBufferWaterMark(USUAL_MARKS);
-        this.unread = new UnreadWatch(this, executor, reading, giveUp);
+        this.unread = new UnreadWatch(
+                this, executor, reading, () -> giveUp.accept("is not reading from its socket (send timeout)"));
     }
 
     /** Whether the client has left so much unread that its commands must wait. */
@@ -206,7 +208,7 @@ public final class SendBuffer implements UnreadWatch.Sending {
             if (!DirectMemory.isExhausted(e)) {
                 throw e;
             }
-            executor.execute(giveUp);
+            executor.execute(() -> giveUp.accept("needs a send buffer, but direct memory is exhausted"));
             return socket.alloc().heapBuffer(bytes);
         }
     }

@@ -12,8 +12,10 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -25,9 +27,9 @@ import org.slf4j.LoggerFactory;
  * Temporary files for the frames that slow clients have not read yet, one for each buffer. They are never fsynced or recovered,
  * and are open only during an operation, so they need no file descriptor for each client.
  *
- * <p>Thread-safe. Bound: a quarter of the free disk space.
+ * <p>Thread-safe. Bound: a quarter of the free disk space above the limit of the disk alarm.
  */
-public final class SendSpool {
+public final class SendSpool implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SendSpool.class);
     private static final int DISK_SHARE_DIVISOR = 4;
 
@@ -40,8 +42,27 @@ public final class SendSpool {
     /** Used only by the worker. */
     private final byte[] chunk = new byte[64 << 10];
 
+    /** Every operation deletes these first, so none is left if the worker rejects a task. */
+    private final Queue<Entry> obsolete = new ConcurrentLinkedQueue<>();
+
+    /** Guarded by this. */
+    private boolean isClosed;
+
     /** One file. */
-    record Entry(long number, int bytes) {}
+    static final class Entry {
+        private final long number;
+        private final int bytes;
+        private volatile boolean isDeleted;
+
+        private Entry(long number, int bytes) {
+            this.number = number;
+            this.bytes = bytes;
+        }
+
+        int bytes() {
+            return bytes;
+        }
+    }
 
     @FunctionalInterface
     private interface Operation {
@@ -51,6 +72,7 @@ public final class SendSpool {
     /**
      * @param memory accounts for the frames that are not in a file
      * @param worker runs the file operations, in order
+     * @param freeDiskBytes the free space above the limit of the disk alarm; may be negative
      */
     public SendSpool(DeliveryMemory memory, Path directory, Executor worker, LongSupplier freeDiskBytes) {
         this.memory = memory;
@@ -70,6 +92,13 @@ public final class SendSpool {
         }
     }
 
+    /** Deletes all files. Later operations fail. Blocks. */
+    @Override
+    public synchronized void close() throws IOException {
+        isClosed = true;
+        clear();
+    }
+
     DeliveryMemory memory() {
         return memory;
     }
@@ -87,6 +116,9 @@ public final class SendSpool {
     /** The caller must not use the buffer before the stage completes. */
     CompletionStage<Void> write(Entry entry, ByteBuf frames) {
         return submit(() -> {
+            if (entry.isDeleted) {
+                return;
+            }
             if (!Files.isDirectory(directory)) {
                 Files.createDirectories(directory);
             }
@@ -116,20 +148,30 @@ public final class SendSpool {
     }
 
     void delete(List<Entry> entries) {
-        submit(() -> {
-            for (Entry each : entries) {
-                bytes.addAndGet(-each.bytes());
-                try {
-                    Files.deleteIfExists(path(each));
-                } catch (IOException e) {
-                    LOG.warn("cannot delete the temporary file {}: {}", path(each), e.toString());
-                }
+        for (Entry each : entries) {
+            each.isDeleted = true;
+            obsolete.add(each);
+        }
+        submit(() -> {});
+    }
+
+    private synchronized void run(Operation operation) throws IOException {
+        if (isClosed) {
+            throw new IOException("the node is stopping");
+        }
+        for (Entry each = obsolete.poll(); each != null; each = obsolete.poll()) {
+            bytes.addAndGet(-each.bytes());
+            try {
+                Files.deleteIfExists(path(each));
+            } catch (IOException e) {
+                LOG.warn("cannot delete the temporary file {}: {}", path(each), e.toString());
             }
-        });
+        }
+        operation.run();
     }
 
     private Path path(Entry entry) {
-        return directory.resolve(Long.toString(entry.number()));
+        return directory.resolve(Long.toString(entry.number));
     }
 
     private CompletionStage<Void> submit(Operation operation) {
@@ -137,7 +179,7 @@ public final class SendSpool {
         try {
             worker.execute(() -> {
                 try {
-                    operation.run();
+                    run(operation);
                     result.complete(null);
                 } catch (IOException e) {
                     result.completeExceptionally(e);

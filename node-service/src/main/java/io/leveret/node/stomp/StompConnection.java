@@ -119,13 +119,7 @@ final class StompConnection
         window = new PublishWindow(server.services().memory(), server.services().isCongested(), executor);
         reading = new ReadingGate(socket, window);
         pauses = new ReadPauses(reading, executor, server.clock());
-        buffer = new SendBuffer(
-                socket,
-                executor,
-                reading,
-                server.services().spool(),
-                this::writable,
-                () -> giveUp("is not reading from its socket (send timeout)"));
+        buffer = new SendBuffer(socket, executor, reading, server.services().spool(), this::writable, this::giveUp);
         out = new FrameOutput(buffer, transport.framing());
         bodyBytesMax = Math.min(transport.bodyBytesMax(), server.limits().messageBytesMax());
         bodies = new IncomingBodies(window, executor, reading);

@@ -105,13 +105,7 @@ final class ConnectionHandler
         this.reading = new ReadingGate(socket, window);
         this.bodies = new IncomingBodies(window, executor, reading);
         this.pauses = new ReadPauses(reading, executor, clock);
-        this.buffer = new SendBuffer(
-                socket,
-                executor,
-                reading,
-                services.spool(),
-                this::writable,
-                () -> giveUp("is not reading from its socket (send timeout)"));
+        this.buffer = new SendBuffer(socket, executor, reading, services.spool(), this::writable, this::giveUp);
         this.out = new FrameOutput(buffer);
         this.heartbeats = new HeartbeatTimer(
                 executor,

@@ -99,8 +99,12 @@ public final class DeliveryMemory {
 
     /** Whether a connection that has so much of the send backlog keeps memory from others. */
     public synchronized boolean isBacklogContended(long ownBytes) {
-        return isBacklogFull
-                && (backlogBytes > ownBytes || medium.hasWaiters || large.hasWaiters || !backlogWaiters.isEmpty());
+        return (isBacklogFull && backlogBytes > ownBytes) || isBacklogBlocking();
+    }
+
+    /** Whether deliveries or links wait because the send backlog is full. */
+    public synchronized boolean isBacklogBlocking() {
+        return isBacklogFull && (medium.hasWaiters || large.hasWaiters || !backlogWaiters.isEmpty());
     }
 
     /** Runs the task as soon as the send backlog is below its quota. */
@@ -139,8 +143,10 @@ public final class DeliveryMemory {
         } else {
             share.release(-delta);
         }
+        boolean wasFull = isBacklogFull;
         isBacklogFull = backlogBytes >= quota();
-        if (delta < 0) {
+        // The quota may have grown, so even a positive delta can end the wait.
+        if (delta < 0 || (wasFull && !isBacklogFull)) {
             if (!isBacklogFull && !backlogWaiters.isEmpty()) {
                 List<Runnable> tasks = List.copyOf(backlogWaiters);
                 backlogWaiters.clear();

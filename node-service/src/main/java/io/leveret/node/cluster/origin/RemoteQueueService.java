@@ -182,7 +182,7 @@ final class RemoteQueueService implements PeerService, PeerListener {
 
     /**
      * Passes a delivery on. Its credit returns only when the send backlog of this node has capacity, which bounds what arrives
-     * before a leader is told to pause. That depends on the local disk, and not on any client.
+     * before a leader is told to pause. A client that blocks this moves its backlog to disk, or is disconnected within seconds.
      */
     private void deliver(PeerLink link, int bytes, SerialExecutor to, Runnable task) {
         run(link, to, () -> {
