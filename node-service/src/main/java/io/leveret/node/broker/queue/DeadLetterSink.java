@@ -32,6 +32,9 @@ public interface DeadLetterSink {
     /** A message was removed that would be a dead letter, but the queue has no dead-letter exchange. */
     default void dropped(QueueEvent.Reason why) {}
 
+    /** The dead letter of a refused publish was dropped, because too many are in flight. */
+    default void onRefusedDropped() {}
+
     /** The leadership ends. No further dead letter is sent or settled. */
     default void close() {}
 }

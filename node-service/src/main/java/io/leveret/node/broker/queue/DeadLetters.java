@@ -5,6 +5,7 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.message.RunSetBuilder;
 import io.leveret.node.runtime.MessagePool;
+import io.leveret.node.runtime.MessagePool.Use;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * Bounds: in flight ≤ {@link #IN_FLIGHT_MAX}, and what the {@link MessagePool} grants before a body is read or sent;
  * expiry and max-length pause at {@link #WAITING_MAX}; deliveries pause at
- * {@link #REJECTED_MAX}, which is reached when consumers reject everything.
+ * {@link #REJECTED_MAX}, which is reached when consumers reject everything. Letters that make no progress move to
+ * {@link Use#STALLED} if other queues wait for their memory.
  */
 final class DeadLetters {
     static final int IN_FLIGHT_MAX = 256;
@@ -37,8 +39,15 @@ final class DeadLetters {
     /** A queue may always have one dead letter of this size in flight, even if unavailable targets block the pool. */
     private static final int ASSURED_BYTES = 4 << 10;
 
+    private static final long STALL_CHECK_NANOS = 1_000_000_000;
+    private static final int STALLED_AFTER_CHECKS = 2;
+    /** After so many checks without a commit, publishes no longer wait for the target. */
+    private static final int MAX_THROTTLED_CHECKS = 5;
+
     private final SerialExecutor executor;
+    private final MessagePool pool;
     private final MessagePool.Share memory;
+    private final MessagePool.Share stalledMemory;
     private final LiveMessages live;
     private final BodyReader reader;
     private final DeadLetterSink sink;
@@ -52,6 +61,17 @@ final class DeadLetters {
     /** The bytes of the claim for the first waiting message; 0 without one. */
     private long claimedBytes;
 
+    /** The bytes in flight that count against {@link #memory}. */
+    private long activeBytes;
+    /** The bytes in flight that count against {@link #stalledMemory}. */
+    private long stalledBytes;
+
+    private boolean isStallCheckScheduled;
+    private int checksSinceCommit;
+    /** Whether the dead letters of refused publishes have exceeded {@link #memory} since none was last in flight. */
+    private boolean isOverflowing;
+
+    private @Nullable Runnable onThrottleEnd;
     private boolean isClaimPending;
     private boolean isReading;
     private boolean isClosed;
@@ -84,7 +104,9 @@ final class DeadLetters {
             SettleBatch settled,
             Runnable goOn) {
         this.executor = executor;
-        this.memory = pool.share(MessagePool.Use.DEAD_LETTERS);
+        this.pool = pool;
+        this.memory = pool.share(Use.DEAD_LETTERS);
+        this.stalledMemory = pool.share(Use.STALLED);
         this.live = live;
         this.reader = reader;
         this.sink = sink;
@@ -115,15 +137,56 @@ final class DeadLetters {
         waiting.add(new Leaving(new MessageId(epoch, index), why));
     }
 
-    /** Sends a refused publish to the dead-letter exchange. */
+    /**
+     * Sends a refused publish to the dead-letter exchange. It is in memory already and cannot wait on disk, so it overflows into
+     * {@link Use#STALLED}, and further publishes are throttled.
+     */
     void rejected(Message message) {
         int bytes = message.memoryBytes();
-        if (inFlightRefused < REFUSED_MAX && (memory.takeOrRefuse(bytes, true) || tryReserve(bytes))) {
+        if (inFlightRefused < REFUSED_MAX && tryReserveRefused(bytes)) {
             inFlightRefused++;
-            sink.deadLetter(null, message, QueueEvent.Reason.OVERFLOW, () -> {
-                inFlightRefused--;
-                memory.release(bytes);
-            });
+            sink.deadLetter(null, message, QueueEvent.Reason.OVERFLOW, () -> onRefusedCommitted(bytes));
+        } else {
+            sink.onRefusedDropped();
+        }
+    }
+
+    private boolean tryReserveRefused(long bytes) {
+        if (memory.takeOrRefuse(bytes, false) || tryReserve(bytes)) {
+            addActive(bytes);
+            return true;
+        } else if (tryReserveStalled(bytes)) {
+            isOverflowing = true;
+            scheduleStallCheck();
+            return true;
+        }
+        return false;
+    }
+
+    private void onRefusedCommitted(long bytes) {
+        if (!isClosed) {
+            release(bytes);
+            if (--inFlightRefused == 0) {
+                isOverflowing = false;
+                endThrottle();
+            }
+        }
+    }
+
+    /** See {@link QueueLeader#throttlePublishes}. */
+    boolean throttlePublishes(Runnable onEnd) {
+        boolean isThrottled = isOverflowing && checksSinceCommit < MAX_THROTTLED_CHECKS;
+        if (isThrottled) {
+            onThrottleEnd = onEnd;
+        }
+        return isThrottled;
+    }
+
+    private void endThrottle() {
+        Runnable task = onThrottleEnd;
+        onThrottleEnd = null;
+        if (task != null) {
+            task.run();
         }
     }
 
@@ -138,7 +201,7 @@ final class DeadLetters {
                 continue;
             }
             long bytes = (long) LiveMessage.ESTIMATED_OVERHEAD_BYTES + entry.bytes();
-            if (!(inFlight + batch.size() > 0 ? tryReserve(bytes) : claim(bytes))) {
+            if (isStalledLimitReached(bytes) || !(inFlight + batch.size() > 0 ? tryReserve(bytes) : claim(bytes))) {
                 break;
             }
 
@@ -160,6 +223,61 @@ final class DeadLetters {
             isReading = true;
             reader.read(requests, messages -> completed(batch, messages));
         }
+    }
+
+    /** Keeps a queue with an unavailable target from filling {@link Use#STALLED}. Its next commit causes another attempt. */
+    private boolean isStalledLimitReached(long bytes) {
+        return stalledBytes > 0 && inFlight > 0 && stalledBytes + bytes > pool.limit(Use.DEAD_LETTERS) / 4;
+    }
+
+    private void addActive(long bytes) {
+        activeBytes += bytes;
+        scheduleStallCheck();
+    }
+
+    private void scheduleStallCheck() {
+        if (!isStallCheckScheduled && (activeBytes > ASSURED_BYTES || isOverflowing)) {
+            isStallCheckScheduled = true;
+            executor.schedule(this::checkForStall, STALL_CHECK_NANOS);
+        }
+    }
+
+    private void checkForStall() {
+        isStallCheckScheduled = false;
+        if (isClosed) {
+            return;
+        }
+        if (++checksSinceCommit >= MAX_THROTTLED_CHECKS) {
+            endThrottle();
+        }
+        if (checksSinceCommit >= STALLED_AFTER_CHECKS
+                && pool.hasWaiters(Use.DEAD_LETTERS)
+                && tryReserveStalled(activeBytes)) {
+            memory.release(activeBytes);
+            activeBytes = 0;
+        }
+        scheduleStallCheck();
+    }
+
+    private boolean tryReserveStalled(long bytes) {
+        boolean fits = pool.fitsIntoStalled(bytes);
+        if (fits) {
+            stalledMemory.take(bytes);
+            stalledBytes += bytes;
+        }
+        return fits;
+    }
+
+    /** Releases the memory of a committed letter. Active bytes go first, because the stalled letters may still be in flight. */
+    private void release(long bytes) {
+        long active = Math.min(bytes, activeBytes);
+        activeBytes -= active;
+        memory.release(active);
+        if (bytes > active) {
+            stalledBytes -= bytes - active;
+            stalledMemory.release(bytes - active);
+        }
+        checksSinceCommit = 0;
     }
 
     private boolean tryReserve(long bytes) {
@@ -216,13 +334,14 @@ final class DeadLetters {
 
     private void fly(Reserved letter, Message message) {
         inFlight++;
+        addActive(letter.bytes());
         MessageId id = letter.leaving().id();
         sink.deadLetter(id, message, letter.leaving().why(), () -> committed(id, letter.bytes()));
     }
 
     private void committed(MessageId id, long reservedBytes) {
         if (!isClosed) {
-            memory.release(reservedBytes);
+            release(reservedBytes);
             inFlight--;
             settled.add(id.epoch(), id.index(), QueueEvent.Reason.DEAD_LETTERED);
             settling.add(id.epoch(), id.index());
@@ -283,6 +402,7 @@ final class DeadLetters {
     void close() {
         isClosed = true;
         memory.close();
+        stalledMemory.close();
         sink.close();
     }
 

@@ -62,6 +62,8 @@ public final class QueueLeader {
     private boolean isClosed;
     private MessageId lastPublished;
     private long usedAtMillis;
+    /** The publish that is refused unless the current turn makes room for it. */
+    private @Nullable Message incoming;
 
     /**
      * What a leader works with.
@@ -143,6 +145,16 @@ public final class QueueLeader {
         return append(message, origin, floor, isResent, departures.deadline(message));
     }
 
+    /**
+     * Returns true if publishes should wait, because the dead letters of refused ones arrive faster than their targets commit them.
+     * An unavailable target delays them for a few seconds at most.
+     *
+     * @param onEnd runs when that wait is over; it replaces the task of an earlier call
+     */
+    public boolean throttlePublishes(Runnable onEnd) {
+        return deadLetters.throttlePublishes(onEnd);
+    }
+
     /** Appends a message also to a full queue. It is marked as redelivered. */
     public void restore(SavedMessage saved, Origin origin) {
         executor.assertInside();
@@ -160,13 +172,18 @@ public final class QueueLeader {
     }
 
     private boolean hasRoomFor(Message message) {
-        long bytes = message.body().length;
-        if (settings.allows(ready.count() + 1, ready.bytes() + bytes)) {
+        if (fits(message)) {
             return true;
         }
         // Deliveries at the end of the batch may make room, so run them now.
+        incoming = message;
         turn();
-        return settings.allows(ready.count() + 1, ready.bytes() + bytes);
+        incoming = null;
+        return fits(message);
+    }
+
+    private boolean fits(Message message) {
+        return settings.allows(ready.count() + 1, ready.bytes() + message.body().length);
     }
 
     /** Replication put an older message into the state (merge-back): it is ready. */
@@ -340,10 +357,14 @@ public final class QueueLeader {
     /** The first ready message, or null while it waits for memory or for the disk. */
     private @Nullable Message acquireFirst() {
         Message resident = ready.message();
-        // A message with a TTL or a length limit of 0 cannot wait.
-        return resident != null && (!ReadAhead.needsReservation(resident) || departures.isHeadLeaving())
+        return resident != null && (!ReadAhead.needsReservation(resident) || isHeadUrgent())
                 ? resident
                 : readAhead.acquire(ready.first());
+    }
+
+    /** Whether waiting for memory would drop the first message, or refuse a publish. */
+    private boolean isHeadUrgent() {
+        return departures.isHeadLeaving() || (incoming != null && !fits(incoming));
     }
 
     private void deliverFirst(SubscriptionState subscription, Message message) {

@@ -80,6 +80,7 @@ final class DeadLetterPublisher implements DeadLetterSink {
     private @Nullable DeadLetterTarget target;
     private MessageId floor = MessageId.ZERO;
     private int untoldCount;
+    private long droppedCount;
     private boolean isTellPlanned;
     private boolean isClosed;
     private boolean isAsked;
@@ -100,6 +101,17 @@ final class DeadLetterPublisher implements DeadLetterSink {
         isAsked = true;
         send(new InFlight(id, message, why, committed));
         isAsked = false;
+    }
+
+    /** Logs at each power of two, so that a flood does not fill the log. */
+    @Override
+    public void onRefusedDropped() {
+        if (Long.bitCount(++droppedCount) == 1) {
+            LOG.warn(
+                    "dropped {} dead letters of refused publishes to {} so far: too many are waiting for their targets",
+                    droppedCount,
+                    queue);
+        }
     }
 
     /**

@@ -7,6 +7,7 @@ import io.leveret.node.cluster.replication.core.ReplicaSet;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,7 @@ final class AdmissionQueue {
     private final LeaderCore core;
     private final AdmissionScheduler scheduler;
     private final Consumer<OriginMessage.ToLeader> leader;
+    private final BooleanSupplier throttle;
 
     /** Messages of origins, and tasks that must follow them. */
     private final ArrayDeque<Object> waiting = new ArrayDeque<>(0);
@@ -67,8 +69,13 @@ final class AdmissionQueue {
     private long markedAtNanos;
     private boolean isShedding;
 
-    /** @param leader takes the admitted messages */
-    AdmissionQueue(ReplicaParts replica, LeaderCore core, Consumer<OriginMessage.ToLeader> leader) {
+    /**
+     * @param leader takes the admitted messages
+     * @param throttle true while the queue wants no publishes; the end of a batch must follow when that changes
+     */
+    AdmissionQueue(
+            ReplicaParts replica, LeaderCore core, Consumer<OriginMessage.ToLeader> leader, BooleanSupplier throttle) {
+        this.throttle = throttle;
         this.replica = replica;
         this.core = core;
         this.scheduler = replica.context().admission;
@@ -105,7 +112,8 @@ final class AdmissionQueue {
 
     private boolean tryAcquire(Object entry) {
         long cost = cost(entry);
-        return cost == 0 || scheduler.tryAcquire(windows, cost, inFlightBytes + batchBytes);
+        return cost == 0
+                || (!throttle.getAsBoolean() && scheduler.tryAcquire(windows, cost, inFlightBytes + batchBytes));
     }
 
     private void admit(Object entry) {
@@ -139,7 +147,7 @@ final class AdmissionQueue {
             replica.batchEnd().plan();
             admit(remove());
         }
-        if (request == null && !waiting.isEmpty()) {
+        if (request == null && !waiting.isEmpty() && !throttle.getAsBoolean()) {
             requestTurn();
         }
     }

@@ -79,6 +79,11 @@ public final class LeaderTotals {
             }
 
             @Override
+            public void onRefusedDropped() {
+                sink.onRefusedDropped();
+            }
+
+            @Override
             public void settled(RunSet deadLetters, MessageId floor) {
                 sink.settled(deadLetters, floor);
             }

@@ -135,7 +135,9 @@ public final class Leadership implements LeaderOutput, QueueEnd {
                 policy.mode(),
                 PlannedMove.USUAL,
                 () -> context.deliveredAtStop.isNoted(replica.generation()));
-        this.admission = new AdmissionQueue(replica, core, served::received);
+        Runnable planBatchEnd = () -> replica.batchEnd().plan();
+        this.admission =
+                new AdmissionQueue(replica, core, served::received, () -> queue().throttlePublishes(planBatchEnd));
         this.deleter = new QueueDeleter(replica, queue, placement.epoch());
         // Only the first epoch of a queue is open before its leader has started.
         this.autoDelete = new AutoDelete(
