@@ -9,8 +9,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /**
- * Shares the credit of one link between the consumers that wait for it. Those with little to send are resumed first. The others
- * follow one at a time, least recently served first, for as long as the link stays writable.
+ * Shares the credit of one link between the consumers that wait for it. Each round resumes all that have little to send, and
+ * the least recently served of the others. Rounds follow each other for as long as the link stays writable.
+ *
+ * <p>The credit may be gone before a resumed consumer can send, for example while it reads from disk. So each round allows one
+ * message beyond the credit: the <em>overdraft</em>. Unused overdrafts do not accumulate.
  *
  * <p>Thread-safe. Bound: one entry for each consumer.
  */
@@ -31,6 +34,7 @@ final class LinkScheduler {
             Comparator.<Entry, Boolean>comparing(each -> !each.isSparse()).thenComparingLong(Entry::ticket));
 
     private int runningTurns;
+    private volatile boolean hasOverdraft;
 
     LinkScheduler(BooleanSupplier isWritable) {
         this.isWritable = isWritable;
@@ -47,6 +51,14 @@ final class LinkScheduler {
             waiting.add(new Entry(waiter, isSparse, ticket));
         }
         resumeNext(); // the link may have become writable meanwhile
+    }
+
+    boolean hasOverdraft() {
+        return hasOverdraft;
+    }
+
+    void useOverdraft() {
+        hasOverdraft = false;
     }
 
     /** Starts the next turns, unless one is running or the link has no credit. */
@@ -67,9 +79,12 @@ final class LinkScheduler {
             return List.of();
         }
         List<Waiter> next = new ArrayList<>();
+        Entry entry;
         do {
-            next.add(waiting.remove().waiter());
-        } while (!waiting.isEmpty() && waiting.element().isSparse());
+            entry = waiting.remove();
+            next.add(entry.waiter());
+        } while (entry.isSparse() && !waiting.isEmpty());
+        hasOverdraft = true;
         runningTurns = next.size();
         return next;
     }

@@ -37,6 +37,9 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
     private boolean isPaused;
     private boolean isWaitingForLink;
     private boolean isWaitingAsSparse;
+    /** Whether this consumer has sent nothing since its turn, and so may use the scheduler's overdraft. */
+    private boolean mayOverdraw;
+
     private long ticket;
     /** The bytes that were sent with the current ticket. */
     private long sentBytes;
@@ -173,6 +176,7 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
         if (isWaitingAsSparse && !isSparse()) {
             awaitLink(false); // large messages have arrived meanwhile
         } else {
+            mayOverdraw = !isWaitingAsSparse;
             subscription.resume();
         }
     }
@@ -207,9 +211,13 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
         return replica.executor();
     }
 
+    /**
+     * Also registers with the scheduler when the link is full. {@link Subscriber} requires a resume after every false, and this call
+     * is the only sign that the queue has a message for this consumer. Only the queue's executor calls it.
+     */
     @Override
     public boolean isWritable() {
-        if (!isWaitingForLink && !link.isWritable(PeerClass.CLIENT)) {
+        if (!isWaitingForLink && !(mayOverdraw && scheduler.hasOverdraft()) && !link.isWritable(PeerClass.CLIENT)) {
             awaitLink(isSparse());
         }
         return !isWaitingForLink;
@@ -227,6 +235,10 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
 
     @Override
     public void deliver(long number, Message message, boolean isRedelivered) {
+        if (mayOverdraw && !link.isWritable(PeerClass.CLIENT)) {
+            scheduler.useOverdraft();
+        }
+        mayOverdraw = false;
         sentBytes += message.memoryBytes();
         outbox.send(
                 PeerClass.CLIENT,

@@ -51,4 +51,24 @@ class LinkSchedulerTest {
         grant(3);
         assertThat(turns).containsExactly("a", "sparse", "b", "c", "a", "b");
     }
+
+    @Test
+    void sparseConsumersThatUseAllCreditDoNotStarveTheOthers() {
+        await("bulk", false, scheduler.newTicket());
+        LinkScheduler.Waiter sparse = new LinkScheduler.Waiter() {
+            @Override
+            public SerialExecutor executor() {
+                return loop;
+            }
+
+            @Override
+            public void onTurn() {
+                credit = 0;
+            }
+        };
+        scheduler.await(sparse, true, scheduler.newTicket());
+        grant(1);
+        assertThat(turns).containsExactly("bulk");
+        assertThat(scheduler.hasOverdraft()).isTrue();
+    }
 }
