@@ -9,7 +9,9 @@ import io.leveret.node.cluster.replication.core.ReplicaOutput;
 import io.leveret.node.cluster.replication.core.ReplicaRecord;
 import io.leveret.node.runtime.MessagePool;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +38,9 @@ final class LostBodies {
     private final ReplicaParts replica;
     private final LeaderCore core;
     private final ReplicaOutput output;
-    /** When the search for each message began. */
+    /** The messages that are being searched for. */
+    private final Set<MessageId> searching = new HashSet<>();
+    /** When the first request for each message was sent. The wait for memory before that does not count. */
     private final Map<MessageId, Long> since = new HashMap<>();
 
     private boolean isClosed;
@@ -53,9 +57,7 @@ final class LostBodies {
     void rescue(BodyReader.Request lost) {
         LiveMessage entry = replica.state().queue().live().get(lost.id());
         boolean isHere = entry == null || entry.message() != null || entry.position() != lost.position();
-        if (!isHere
-                && !isClosed
-                && since.putIfAbsent(lost.id(), replica.context().clock.nanoTime()) == null) {
+        if (!isHere && !isClosed && searching.add(lost.id())) {
             fetch(lost.id());
         }
     }
@@ -76,6 +78,7 @@ final class LostBodies {
             memory.close();
             return;
         }
+        since.putIfAbsent(id, replica.context().clock.nanoTime());
         replica.context()
                 .rescue
                 .fetch(
@@ -101,6 +104,7 @@ final class LostBodies {
             replica.executor().schedule(() -> fetch(id), AGAIN_NANOS);
             return;
         }
+        searching.remove(id);
         since.remove(id);
         if (copy == null) {
             LOG.error("queue {}: message {} is corrupt on every replica and is dropped", replica.name(), id);
