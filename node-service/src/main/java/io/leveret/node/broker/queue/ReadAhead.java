@@ -92,7 +92,7 @@ final class ReadAhead {
             frontier.moveTo(head);
             read(reservation);
         } else {
-            keep(reservation, message.memoryBytes());
+            addReservation(reservation, message.memoryBytes());
         }
         return message;
     }
@@ -207,7 +207,7 @@ final class ReadAhead {
                 bytes += message.memoryBytes();
             }
         }
-        keep(reservation, bytes);
+        addReservation(reservation, bytes);
         deliveredSinceRead = 0;
         idleChecks = 0;
         if (bytes == 0 && isStuck) {
@@ -224,7 +224,7 @@ final class ReadAhead {
         }
     }
 
-    private void keep(Reservation reservation, long bytes) {
+    private void addReservation(Reservation reservation, long bytes) {
         reservation.setBytes(bytes);
         if (bytes > 0) {
             reservations.add(reservation);

@@ -202,7 +202,7 @@ public final class LocalReplicas {
 
     /** Sets the memory that deliveries draw on. Called once, before {@link #start}. */
     public void setDeliveryMemory(DeliveryMemory memory) {
-        context.deliveryMemory(memory);
+        context.setDeliveryMemory(memory);
     }
 
     public DeliveryMemory deliveryMemory() {

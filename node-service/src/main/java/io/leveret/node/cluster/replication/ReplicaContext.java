@@ -125,7 +125,7 @@ final class ReplicaContext {
         return deliveryMemory;
     }
 
-    void deliveryMemory(DeliveryMemory memory) {
+    void setDeliveryMemory(DeliveryMemory memory) {
         deliveryMemory = memory;
     }
 
