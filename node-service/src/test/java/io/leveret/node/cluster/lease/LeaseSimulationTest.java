@@ -48,7 +48,8 @@ class LeaseSimulationTest {
         cluster.heal();
         cluster.maxLatencyMillis = 2;
         cluster.nodes.stream().filter(node -> node.process == null).forEach(Node::start);
-        cluster.advance(SimulatedLeases.BARRIER_TIMEOUT_MILLIS);
+        // A round whose request was lost with a process ends at its timeout, by its own node's clock.
+        cluster.advance((long) Math.ceil(SimulatedLeases.BARRIER_TIMEOUT_MILLIS / slowestClock));
         for (Node node : cluster.nodes) {
             assertThat(node.process.lease.isValid())
                     .as("lease of %s after the faults", node.name)
