@@ -49,13 +49,16 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The only state is the set of queues to check. After an outcome that is stale, unknown or lost with the Raft
  * leadership the queue is checked again. A queue has one step without an answer at a time. Owned by its executor.
- * Bounds: {@link #STEPS_MAX} steps without an answer, {@link #QUEUES_PER_TURN} queues per turn, {@link #CONCERNED_MAX}
+ * Bounds: {@link #STEPS_MAX} steps without an answer, {@link #MAX_ADDS} of them additions,
+ * {@link #QUEUES_PER_TURN} queues per turn, {@link #CONCERNED_MAX}
  * queues to check (beyond it all queues are checked).
  */
 public final class PlacementController implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PlacementController.class);
     /** Also the maximum per command, far below the size limit of a log entry. */
     static final int STEPS_MAX = 1_000;
+    /** The event loops open, compare and synchronise new mirrors in order, so live traffic waits behind each batch. */
+    static final int MAX_ADDS = 100;
     /** A turn takes a few milliseconds, so the event loop can still serve its sockets. */
     static final int QUEUES_PER_TURN = 500;
 
@@ -309,12 +312,16 @@ public final class PlacementController implements AutoCloseable {
             sweep();
         }
         policiesBefore.clear();
-        if (underWay.size() >= STEPS_MAX) {
+        long adds = underWay.values().stream()
+                .filter(PlacementStep.Add.class::isInstance)
+                .count();
+        int capacity = Math.min(STEPS_MAX - underWay.size(), MAX_ADDS - (int) adds);
+        if (capacity <= 0) {
             return; // the answers to these steps start the next turn
         }
         ClusterImage image = store.cluster();
         Plan plan = new Plan(image);
-        List<QueueName> queues = nextQueues(image, Math.min(QUEUES_PER_TURN, STEPS_MAX - underWay.size()));
+        List<QueueName> queues = nextQueues(image, Math.min(QUEUES_PER_TURN, capacity));
         for (QueueName queue : queues) {
             QueuePlacement placement = image.placement(queue);
             // A queue with a step without an answer is checked again when the answer arrives.

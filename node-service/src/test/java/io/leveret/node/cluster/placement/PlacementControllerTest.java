@@ -152,7 +152,7 @@ class PlacementControllerTest {
 
     @Test
     void manyQueuesShareOneCommandWithOneStepEach() {
-        for (int i = 0; i < 2 * PlacementController.QUEUES_PER_TURN; i++) {
+        for (int i = 0; i < PlacementController.MAX_ADDS; i++) {
             scene.declare("q" + i, "A");
         }
         policy(Scene.all());
@@ -163,13 +163,13 @@ class PlacementControllerTest {
             assertThat(each.steps().stream().map(AddReplica.Step::incarnation)).doesNotHaveDuplicates();
         }
         pass(200);
-        assertThat(scene.image.load(n("B")).replicas()).isEqualTo(2 * PlacementController.QUEUES_PER_TURN);
-        assertThat(scene.image.load(n("C")).replicas()).isEqualTo(2 * PlacementController.QUEUES_PER_TURN);
+        assertThat(scene.image.load(n("B")).replicas()).isEqualTo(PlacementController.MAX_ADDS);
+        assertThat(scene.image.load(n("C")).replicas()).isEqualTo(PlacementController.MAX_ADDS);
     }
 
     @Test
-    void theNumberOfConcurrentStepsIsBounded() {
-        for (int i = 0; i < PlacementController.STEPS_MAX + 300; i++) {
+    void mirrorsAreAddedInBatches() {
+        for (int i = 0; i < PlacementController.MAX_ADDS + 300; i++) {
             scene.declare("q" + i, "A");
         }
         policy(Scene.all());
@@ -177,10 +177,10 @@ class PlacementControllerTest {
         int steps = proposed(AddReplica.class).stream()
                 .mapToInt(each -> each.steps().size())
                 .sum();
-        assertThat(steps).isEqualTo(PlacementController.STEPS_MAX);
+        assertThat(steps).isEqualTo(PlacementController.MAX_ADDS);
         pass(500);
-        assertThat(scene.image.load(n("B")).replicas()).isEqualTo(PlacementController.STEPS_MAX + 300);
-        assertThat(scene.image.load(n("C")).replicas()).isEqualTo(PlacementController.STEPS_MAX + 300);
+        assertThat(scene.image.load(n("B")).replicas()).isEqualTo(PlacementController.MAX_ADDS + 300);
+        assertThat(scene.image.load(n("C")).replicas()).isEqualTo(PlacementController.MAX_ADDS + 300);
     }
 
     @Test
