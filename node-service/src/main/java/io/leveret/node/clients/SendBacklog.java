@@ -192,7 +192,7 @@ final class SendBacklog {
         Spooled first = spooled.element();
         ByteBuf frames = loaded == null ? first.unwritten : loaded;
         if (frames != null) {
-            if (frames == first.unwritten) {
+            if (loaded == null) {
                 failedWrites--;
                 account(-frames.capacity());
             }
