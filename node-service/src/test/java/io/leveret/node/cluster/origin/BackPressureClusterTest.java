@@ -12,6 +12,7 @@ import io.leveret.node.cluster.peer.LinkProbe;
 import io.leveret.node.cluster.peer.PeerClass;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.SerialExecutor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,9 +57,14 @@ class BackPressureClusterTest {
         List<TestPublisher> publishers = QUEUES.stream()
                 .map(each -> cluster.node(node).publisher(each, 0))
                 .toList();
+        SerialExecutor loop = cluster.node(node).loop(0);
         for (Message message : messages) {
-            cluster.node(node).loop(0).execute(() -> publishers.forEach(each -> each.publishOne(message)));
+            loop.execute(() -> publishers.forEach(each -> each.publishOne(message)));
         }
+        // Publishes reach other loops at the end of the batch. A real channel waits for that before it counts.
+        CompletableFuture<Void> handedOver = new CompletableFuture<>();
+        loop.execute(() -> loop.atEndOfBatch(() -> handedOver.complete(null)));
+        handedOver.join();
         return publishers;
     }
 
