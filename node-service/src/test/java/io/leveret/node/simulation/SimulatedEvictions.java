@@ -96,7 +96,7 @@ final class SimulatedEvictions {
         }
 
         @Override
-        public void proposeEviction(int number, long boot) {
+        public void proposeEviction(int number, long boot, boolean isSilent) {
             if (!self.isCutOff) {
                 cluster.metadata.propose(new ClusterCommand.Evict(cluster.name(number), boot, self.name));
             }

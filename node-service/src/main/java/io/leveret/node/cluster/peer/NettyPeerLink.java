@@ -326,6 +326,11 @@ final class NettyPeerLink implements PeerLink {
     }
 
     @Override
+    public long unacknowledgedBytes() {
+        return sent.unacknowledgedBytes();
+    }
+
+    @Override
     public SerialExecutor executor() {
         return executor;
     }

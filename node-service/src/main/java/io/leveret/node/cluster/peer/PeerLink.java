@@ -45,6 +45,9 @@ public interface PeerLink {
     @Nullable
     Long roundTripNanos();
 
+    /** Bytes of all classes that were written and not yet acknowledged by the peer. A new frame queues behind them. */
+    long unacknowledgedBytes();
+
     /** The executor of the link's sockets. Services are called on it. */
     SerialExecutor executor();
 

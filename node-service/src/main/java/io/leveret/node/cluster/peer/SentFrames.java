@@ -21,12 +21,14 @@ final class SentFrames {
     private final ArrayDeque<Sent> kept = new ArrayDeque<>();
     private long reached;
     private long end;
+    private volatile long unacknowledgedBytes;
 
     /** Keeps the frames. @return the same bytes, for the socket */
     ByteBuf keep(ByteBuf frames) {
         Sent sent = new Sent(end, frames);
         kept.add(sent);
         end = sent.end();
+        unacknowledgedBytes = end - reached;
         return frames.retainedDuplicate();
     }
 
@@ -36,6 +38,7 @@ final class SentFrames {
             return false;
         }
         reached = place;
+        unacknowledgedBytes = end - reached;
         while (!kept.isEmpty() && kept.element().end() <= place) {
             kept.remove().frames().release();
         }
@@ -49,6 +52,11 @@ final class SentFrames {
             ByteBuf frames = each.frames();
             socket.accept(frames.retainedSlice(frames.readerIndex() + received, frames.readableBytes() - received));
         }
+    }
+
+    /** May be called from any thread. */
+    long unacknowledgedBytes() {
+        return unacknowledgedBytes;
     }
 
     /** The link has ended. */

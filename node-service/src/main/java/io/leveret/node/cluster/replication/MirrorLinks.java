@@ -44,13 +44,19 @@ record MirrorLinks(
     }
 
     @Override
+    public long linkBacklogNanos(int node) {
+        PeerLink link = links.apply(node);
+        return link == null ? 0 : UnansweredBytes.drainNanos(link.unacknowledgedBytes());
+    }
+
+    @Override
     public boolean sharesZone(int node) {
         NodeName name = names.apply(node);
         return name != null && !EvictionRules.spansZones(store.cluster(), List.of(store.localNode(), name));
     }
 
     @Override
-    public void proposeEviction(int node, long boot) {
+    public void proposeEviction(int node, long boot, boolean isSilent) {
         PeerLink link = links.apply(node);
         if (link == null) {
             return;
@@ -64,9 +70,10 @@ record MirrorLinks(
             if (!outcome.isRefused()) {
                 totals.countEviction(name);
                 LOG.warn(
-                        "evicted the mirrors on node {}, which lag behind the other replicas."
+                        "evicted the mirrors on node {}, which lag behind the other replicas because the node {}."
                                 + " Confirms do not wait for them until they have caught up",
-                        name);
+                        name,
+                        isSilent ? "does not respond" : "stores messages too slowly");
             }
         });
     }

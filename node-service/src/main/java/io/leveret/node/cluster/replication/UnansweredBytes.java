@@ -53,7 +53,11 @@ final class UnansweredBytes {
     }
 
     long backlogNanos(int node) {
-        long bytes = of(node).get();
+        return drainNanos(of(node).get());
+    }
+
+    /** Estimates how long a slow disk or network needs for a backlog. A small one is ignored. */
+    static long drainNanos(long bytes) {
         return bytes < BUSY_BYTES_MIN ? 0 : bytes * SLOW_NANOS_PER_BYTE;
     }
 

@@ -49,6 +49,8 @@ public final class MirrorEviction {
 
         /** The node's backlog time at the first check, before a stall could add to it. */
         private long initialBacklogNanos = -1;
+        /** The peak backlog time. The current one shrinks as the node works, and would cut its allowance short. */
+        private long maxBacklogNanos;
 
         private void count(MirrorNodes.Contact contact) {
             if (checks == 0 || contact.turns() != turns) {
@@ -110,11 +112,13 @@ public final class MirrorEviction {
         // A node under heavy load pauses for garbage collection and large copies.
         long grace = distance + behind.initialBacklogNanos / checkNanos();
         boolean isSilent = behind.checks >= CHECKS_PER_LAG + grace && behind.silentChecks >= CHECKS_OF_SILENCE + grace;
+        behind.maxBacklogNanos =
+                Math.max(behind.maxBacklogNanos, Math.max(nodes.backlogNanos(node), nodes.linkBacklogNanos(node)));
         // A mirror without a session may only be late with the metadata of a new queue or leader.
         boolean isSlow = hasSession
-                && behind.checks >= SLOW_FACTOR * CHECKS_PER_LAG + distance + nodes.backlogNanos(node) / checkNanos();
+                && behind.checks >= SLOW_FACTOR * CHECKS_PER_LAG + distance + behind.maxBacklogNanos / checkNanos();
         if (isSilent || isSlow) {
-            evict(node, contact);
+            evict(node, contact, isSilent);
         }
     }
 
@@ -130,7 +134,7 @@ public final class MirrorEviction {
         return heard;
     }
 
-    private synchronized void evict(int node, MirrorNodes.Contact contact) {
+    private synchronized void evict(int node, MirrorNodes.Contact contact, boolean isSilent) {
         long now = clock.getAsLong();
         Evicted last = recent(node, contact.boot(), now);
         if (last == null) {
@@ -144,7 +148,7 @@ public final class MirrorEviction {
         last.proposedAt = now;
         last.reads = contact.reads();
         last.isHeard = false;
-        nodes.proposeEviction(node, contact.boot());
+        nodes.proposeEviction(node, contact.boot(), isSilent);
     }
 
     /** Whether the mirrors on a node must not join yet. Those of idle queues lack nothing, even while it is frozen. */

@@ -23,9 +23,14 @@ public interface MirrorNodes {
         return 0;
     }
 
+    /** How long a slow network needs for the data in flight to the node, including deliveries and backfill. */
+    default long linkBacklogNanos(int node) {
+        return 0;
+    }
+
     /** Whether the node is in the same zone as this one. A node without a zone shares none. */
     boolean sharesZone(int node);
 
     /** Proposes that the node's mirrors leave the in-sync sets of all queues that this node leads. */
-    void proposeEviction(int node, long boot);
+    void proposeEviction(int node, long boot, boolean isSilent);
 }

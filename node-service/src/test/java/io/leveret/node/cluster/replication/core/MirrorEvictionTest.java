@@ -24,6 +24,7 @@ class MirrorEvictionTest implements MirrorNodes {
     private long roundTrip;
     private long published;
     private long backlog;
+    private long linkBacklog;
     private boolean responds;
     private boolean isBusy;
     private boolean isCutOff;
@@ -49,12 +50,17 @@ class MirrorEvictionTest implements MirrorNodes {
     }
 
     @Override
+    public long linkBacklogNanos(int node) {
+        return linkBacklog;
+    }
+
+    @Override
     public boolean sharesZone(int node) {
         return sameZone.contains(node);
     }
 
     @Override
-    public void proposeEviction(int node, long boot) {
+    public void proposeEviction(int node, long boot, boolean isSilent) {
         evicted.add(node);
     }
 
@@ -126,6 +132,30 @@ class MirrorEvictionTest implements MirrorNodes {
         publishTo(2);
 
         assertThat(millisUntilEviction()).isGreaterThan(minMillis);
+    }
+
+    @Test
+    void aMirrorKeepsItsAllowanceWhileItsBacklogShrinks() {
+        start(LeaderSettings.DEFAULT, 2, 3);
+        responds = true;
+        backlog = 1_000;
+        publishTo(2);
+        leader.core.checkLag();
+        leader.core.checkLag();
+        backlog = 0;
+
+        assertThat(millisUntilEviction()).isGreaterThan(2_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,175", "true,2075"})
+    void otherTrafficOnTheLinkDelaysOnlyTheEvictionOfAResponsiveMirror(boolean isResponding, long millis) {
+        start(LeaderSettings.DEFAULT, 2, 3);
+        responds = isResponding;
+        linkBacklog = 1_000;
+        publishTo(2);
+
+        assertThat(millisUntilEviction()).isEqualTo(millis);
     }
 
     @Test
