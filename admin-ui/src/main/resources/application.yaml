@@ -1,9 +1,9 @@
 server:
   port: ${LEVERET_ADMIN_PORT:15672}
   shutdown: graceful
-  # On Kubernetes, Spring would believe X-Forwarded-For from every private address. ForwardedRequests reads these headers.
+  # On Kubernetes, Spring would believe X-Forwarded-For from every private address. ForwardedHeaderValve reads these headers.
   forward-headers-strategy: none
-  # For a token of 32 KiB, also as the password of Basic authentication. HeaderLimit limits the other headers.
+  # For a token of 32 KiB, also as the password of Basic authentication. HeaderLimitValve limits the other headers.
   max-http-request-header-size: 56KB
   servlet:
     encoding:
@@ -21,7 +21,7 @@ server:
     use-relative-redirects: true
     # For a login in cookies, beside the result of a form.
     max-http-response-header-size: 16KB
-    # For a message that is published from a page. LargeForms decides who may send so much, and when.
+    # For a message that is published from a page. LargeFormFilter decides who may send so much, and when.
     max-http-form-post-size: 20MB
     # A refused body is read and dropped, because many clients see no answer until they have sent all of it.
     max-swallow-size: 64MB

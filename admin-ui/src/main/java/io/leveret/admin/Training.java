@@ -1,8 +1,8 @@
 package io.leveret.admin;
 
 import io.leveret.admin.history.History;
-import io.leveret.admin.history.Statistics;
 import io.leveret.admin.history.StatisticsSample.Sample;
+import io.leveret.admin.history.StatisticsSampler;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -53,7 +53,7 @@ public final class Training {
                 get(URI.create("http://" + LOOPBACK + ":" + port + path));
             }
             admin.getBean(History.class).newest(1);
-            Statistics statistics = admin.getBean(Statistics.class);
+            StatisticsSampler statistics = admin.getBean(StatisticsSampler.class);
             statistics.keep(new Sample(Instant.EPOCH, 0, 0, 0, 0, 0));
             statistics.over(Duration.ofDays(1));
         }

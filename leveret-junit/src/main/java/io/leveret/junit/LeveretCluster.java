@@ -37,7 +37,7 @@ public final class LeveretCluster
     /** The id of the class or test with which the cluster ends. Nested classes have callbacks of their own. */
     private @Nullable String owner;
 
-    private interface Step<T> {
+    private interface ClusterAction<T> {
         T on(RunningCluster cluster) throws IOException;
     }
 
@@ -150,7 +150,7 @@ public final class LeveretCluster
     }
 
     /** Starts the cluster first if need be, because Spring may ask for the addresses before JUnit's first callback. */
-    private synchronized <T> T run(Step<T> step) {
+    private synchronized <T> T run(ClusterAction<T> step) {
         try {
             if (running == null) {
                 running = start();

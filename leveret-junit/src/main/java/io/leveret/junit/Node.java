@@ -37,7 +37,7 @@ final class Node {
         log = folder.resolve(name + ".log");
     }
 
-    void start(Programs programs, Map<String, String> common) throws IOException {
+    void start(BundledPrograms programs, Map<String, String> common) throws IOException {
         Map<String, String> settings = new HashMap<>(common);
         settings.put("LEVERET_NODE_NAME", name);
         settings.put("LEVERET_DATA", data.toString());

@@ -19,7 +19,7 @@ final class RunningCluster {
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final Programs programs = Programs.get();
+    private final BundledPrograms programs = BundledPrograms.get();
     private final Path folder = programs.newFolder();
     private final Map<String, String> settings = new HashMap<>();
     private final List<Node> nodes;
@@ -101,7 +101,7 @@ final class RunningCluster {
 
     void end() {
         nodes.forEach(Node::kill);
-        Programs.deleteTree(folder);
+        BundledPrograms.deleteTree(folder);
     }
 
     private static long deadline() {

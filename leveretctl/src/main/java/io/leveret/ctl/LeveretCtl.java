@@ -1,16 +1,16 @@
 package io.leveret.ctl;
 
-import io.leveret.ctl.client.BreakingNames;
 import io.leveret.ctl.client.ClusterSecret;
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.client.CtlException;
+import io.leveret.ctl.client.NamesToEscape;
 import io.leveret.ctl.client.NodeAddress;
-import io.leveret.ctl.client.NodeUnreachable;
-import io.leveret.ctl.client.UsageFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.NodeUnreachableException;
+import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.CommandLineParser;
 import io.leveret.ctl.command.ControlCharacters;
 import io.leveret.ctl.command.Help;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
@@ -37,7 +37,7 @@ public final class LeveretCtl {
     private final PrintStream out;
     private final PrintStream err;
     private final String program;
-    private final BreakingNames names = new BreakingNames();
+    private final NamesToEscape names = new NamesToEscape();
 
     LeveretCtl(Map<String, String> environment, PrintStream out, PrintStream err) {
         this.environment = RabbitMqSettings.readUsable(environment, RabbitMqSettings.hostName());
@@ -64,8 +64,8 @@ public final class LeveretCtl {
 
     /** Runs one command. @return the exit status */
     int run(String[] arguments) {
-        if (arguments.length > 0 && arguments[0].equals(Completion.OPTION)) {
-            new Completion(List.of(arguments).subList(1, arguments.length), parts -> call("autocomplete", parts))
+        if (arguments.length > 0 && arguments[0].equals(CommandCompleter.OPTION)) {
+            new CommandCompleter(List.of(arguments).subList(1, arguments.length), parts -> call("autocomplete", parts))
                     .candidates()
                     .forEach(out::println);
             return 0;
@@ -73,7 +73,7 @@ public final class LeveretCtl {
         if (Arrays.stream(arguments).anyMatch(each -> each.contains("\uFFFD")) && !isUtf8Locale()) {
             err.println(
                     "Error: an argument has letters that the locale cannot represent. Set LC_ALL to a UTF-8 locale from 'locale -a'.");
-            return CtlFailure.USAGE;
+            return CtlException.USAGE;
         }
         if (arguments.length == 1 && arguments[0].matches("--(help|version)")) {
             return run(new String[] {arguments[0].substring("--".length())});
@@ -85,13 +85,13 @@ public final class LeveretCtl {
             return unknown(name);
         }
         try {
-            CommandLineParser.Parts parts = CommandLineParser.parse(verb, arguments);
+            CommandLineParser.ParsedCommandLine parts = CommandLineParser.parse(verb, arguments);
             if (parts.options().containsKey("help")) {
                 out.print(Help.of(verb, program));
                 return 0;
             }
             parts.options().values().forEach(names::add);
-            Call call = call(name, parts);
+            Invocation call = call(name, parts);
             warnOfIgnoredOptions(verb, call);
             if (call.has("dry-run")
                     && verb.options().stream().noneMatch(own -> own.name().equals("dry-run"))) {
@@ -100,7 +100,7 @@ public final class LeveretCtl {
                 verb.run(call);
             }
             return 0;
-        } catch (UsageFailure e) {
+        } catch (UsageException e) {
             printError(String.valueOf(e.getMessage()).replace("%s", program));
             // An expression may hold a password.
             if (!name.equals("eval")) {
@@ -108,12 +108,12 @@ public final class LeveretCtl {
             }
             err.println("\nUsage\n\n" + verb.usageLine(program));
             return e.status();
-        } catch (CtlFailure e) {
+        } catch (CtlException e) {
             printError(String.valueOf(e.getMessage()));
             return e.status();
-        } catch (NodeUnreachable e) {
+        } catch (NodeUnreachableException e) {
             printError(String.valueOf(e.getMessage()));
-            return CtlFailure.UNAVAILABLE;
+            return CtlException.UNAVAILABLE;
         }
     }
 
@@ -127,7 +127,7 @@ public final class LeveretCtl {
     }
 
     /** Quiet commands do not warn, because scripts often parse standard error together with their output. */
-    private void warnOfIgnoredOptions(Verb verb, Call call) {
+    private void warnOfIgnoredOptions(Verb verb, Invocation call) {
         for (Option each : CommandLineParser.accepted(verb)) {
             if (!each.hasEffect() && call.has(each.name()) && call.isVerbose()) {
                 err.println("Warning: --" + each.name() + " has no effect on '" + verb.name() + "'.");
@@ -135,10 +135,10 @@ public final class LeveretCtl {
         }
     }
 
-    private Call call(String verb, CommandLineParser.Parts parts) {
+    private Invocation call(String verb, CommandLineParser.ParsedCommandLine parts) {
         String formatter = parts.options().getOrDefault("formatter", "table");
         if (!Listing.FORMATTERS.contains(formatter)) {
-            throw new UsageFailure("Error (argument validation): Invalid options for this command:\n--formatter : "
+            throw new UsageException("Error (argument validation): Invalid options for this command:\n--formatter : "
                     + formatter + "\nUse table, json, json_stream, csv or pretty_table.");
         }
         // An import takes as long as its file needs.
@@ -150,8 +150,8 @@ public final class LeveretCtl {
         NodeAddress address = NodeAddress.of(node, environment);
         int timeout = Integer.parseInt(seconds);
         if (timeout == 0) {
-            throw new CtlFailure(
-                    CtlFailure.TIMED_OUT,
+            throw new CtlException(
+                    CtlException.TIMED_OUT,
                     "Error: operation " + verb + " on node " + address.node() + " timed out. Timeout value used: 0");
         }
         // A negative timeout means no limit.
@@ -161,13 +161,14 @@ public final class LeveretCtl {
                 isTlsRequired(),
                 (int) Math.min(Math.max(timeout, 0) * 1000L, Integer.MAX_VALUE),
                 names);
-        return new Call(program, parts.words(), parts.options(), client, out, err, environment, givenEnvironment);
+        return new Invocation(program, parts.words(), parts.options(), client, out, err, environment, givenEnvironment);
     }
 
     private boolean isTlsRequired() {
         String value = environment.getOrDefault(PlainNodeException.SETTING, "").strip();
         if (!value.matches("|true|false")) {
-            throw new CtlFailure(CtlFailure.USAGE, "Error: " + PlainNodeException.SETTING + " must be true or false.");
+            throw new CtlException(
+                    CtlException.USAGE, "Error: " + PlainNodeException.SETTING + " must be true or false.");
         }
         return Boolean.parseBoolean(value);
     }
@@ -178,10 +179,10 @@ public final class LeveretCtl {
             String near = Verbs.nearest(name);
             if (near != null) {
                 err.println("Did you mean '" + near + "'? ");
-                return CtlFailure.USAGE;
+                return CtlException.USAGE;
             }
         }
         err.print(Help.overview(program, Verbs.ALL));
-        return CtlFailure.USAGE;
+        return CtlException.USAGE;
     }
 }

@@ -35,7 +35,7 @@ public final class Training {
             "set_policy a b {'c':1}",
             "log_tail",
             "help",
-            Completion.OPTION + " -p / purge_queue a");
+            CommandCompleter.OPTION + " -p / purge_queue a");
 
     private Training() {}
 

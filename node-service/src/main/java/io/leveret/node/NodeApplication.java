@@ -7,12 +7,14 @@ import io.leveret.model.settings.RabbitMqSettings;
 import io.leveret.node.config.ConfigException;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.config.StompSettings;
-import io.leveret.node.lifecycle.AdminPort;
 import io.leveret.node.log.NodeLog;
 import io.leveret.node.runtime.FatalFaultHandler;
-import io.leveret.node.runtime.HeapShrink;
+import io.leveret.node.runtime.HeapShrinker;
 import io.leveret.node.runtime.Interruption;
-import io.leveret.node.runtime.NamedThreads;
+import io.leveret.node.runtime.NamedThreadFactory;
+import io.leveret.node.server.NodeServer;
+import io.leveret.node.server.SystemdNotifier;
+import io.leveret.node.server.lifecycle.AdminPort;
 import java.io.File;
 import java.io.IOException;
 import java.security.Security;
@@ -59,22 +61,22 @@ public final class NodeApplication {
             end(EXIT_CONFIG, e);
             return;
         }
-        LOG.info("starting {}: Leveret {} on Java {}", config.nodeName(), ServedNode.VERSION, Runtime.version());
+        LOG.info("starting {}: Leveret {} on Java {}", config.nodeName(), NodeServer.VERSION, Runtime.version());
         settings.remarks().forEach(LOG::warn);
         writePid(settings.environment().getOrDefault("LEVERET_PID_FILE", ""));
         try {
             if (config.limits().warmUpMessages() > 0) {
                 Training.warmUp(config.limits().warmUpMessages());
             }
-            HeapShrink.start(new FatalFaultHandler());
-            ServedNode node = new ServedNode(config);
-            NamedThreads.atExit("stop", node::close);
+            HeapShrinker.start(new FatalFaultHandler());
+            NodeServer node = new NodeServer(config);
+            NamedThreadFactory.atExit("stop", node::close);
             node.boot();
         } catch (RuntimeException | Error e) {
             end(EXIT_FAILED, NestedExceptionUtils.getMostSpecificCause(e));
         }
-        if (settings.environment().containsKey(SystemdNotice.SOCKET)) {
-            SystemdNotice.ready();
+        if (settings.environment().containsKey(SystemdNotifier.SOCKET)) {
+            SystemdNotifier.ready();
         }
         if (Boolean.getBoolean(HAS_ADMIN)) {
             awaitAdmin(settings.environment());

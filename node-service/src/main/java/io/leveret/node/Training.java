@@ -9,6 +9,7 @@ import io.leveret.node.runtime.CloseStack;
 import io.leveret.node.runtime.FileTree;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.WorkerPool;
+import io.leveret.node.server.NodeServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -84,19 +85,19 @@ public final class Training {
     /** Leaves the nodes running, because the process ends next. */
     private static void train(Path folder, boolean isForProfiles) throws Exception {
         List<NodeConfig> nodes = configure(folder, NODES);
-        List<ServedNode> running = start(nodes, new CloseStack());
+        List<NodeServer> running = start(nodes, new CloseStack());
         TrainingClients clients = clients(nodes);
         clients.stream(isForProfiles ? PROFILED_MESSAGES : 1);
         clients.oneAtATime(isForProfiles ? PROFILED_ROUNDS : NODES);
         clients.failOver(running.get(0)::abandon);
     }
 
-    private static List<ServedNode> start(List<NodeConfig> nodes, CloseStack opened) throws Exception {
+    private static List<NodeServer> start(List<NodeConfig> nodes, CloseStack opened) throws Exception {
         WorkerPool starts = opened.add(new WorkerPool("training", nodes.size(), 1));
-        List<ServedNode> running = new ArrayList<>();
+        List<NodeServer> running = new ArrayList<>();
         List<CompletableFuture<?>> boots = new ArrayList<>();
         for (NodeConfig each : nodes) {
-            ServedNode node = new ServedNode(each);
+            NodeServer node = new NodeServer(each);
             opened.add(node::abandon);
             running.add(node);
             boots.add(CompletableFuture.runAsync(node::boot, starts));

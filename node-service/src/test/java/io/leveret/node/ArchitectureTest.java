@@ -14,8 +14,8 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import io.leveret.node.journal.Journal;
-import io.leveret.node.lifecycle.DataFolder;
 import io.leveret.node.runtime.Pause;
+import io.leveret.node.server.lifecycle.DataDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -161,10 +161,10 @@ class ArchitectureTest {
                 .filter(call ->
                         (call.getName().equals("drop") && call.getTargetOwner().isAssignableTo(Journal.class))
                                 || (call.getName().equals("reset")
-                                        && call.getTargetOwner().isEquivalentTo(DataFolder.class)))
+                                        && call.getTargetOwner().isEquivalentTo(DataDirectory.class)))
                 .filter(call -> !each.getPackageName().equals(ROOT + "journal"))
                 .forEach(call -> callers.add(each.getSimpleName())));
-        assertThat(callers).containsExactly("AssignedReplicas", "DataFolderReset", "ReplicaDisk", "StoredReplicas");
+        assertThat(callers).containsExactly("AssignedReplicas", "DataDirectoryReset", "ReplicaDisk", "StoredReplicas");
     }
 
     @Test

@@ -11,15 +11,16 @@ import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.Delivery;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.QueueKind;
-import io.leveret.node.ControlFixture.Reply;
-import io.leveret.node.bridge.Bridges;
+import io.leveret.node.bridge.BridgeManager;
+import io.leveret.node.broker.vhost.PublishSource;
+import io.leveret.node.broker.vhost.PublishSource.Rule;
 import io.leveret.node.broker.vhost.ReplyAddress;
-import io.leveret.node.broker.vhost.WayIn;
-import io.leveret.node.broker.vhost.WayIn.Rule;
 import io.leveret.node.clients.ClientTotals.Total;
 import io.leveret.node.clients.ServerLimits;
 import io.leveret.node.cluster.metadata.SharedMetadata;
 import io.leveret.node.control.view.JsonProperties;
+import io.leveret.node.server.ControlFixture;
+import io.leveret.node.server.ControlFixture.Reply;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -116,12 +117,13 @@ class EveryWayInTest {
     }
 
     static Stream<Arguments> cells() {
-        return Stream.of(WayIn.values()).flatMap(way -> Stream.of(Rule.values()).map(rule -> Arguments.of(way, rule)));
+        return Stream.of(PublishSource.values())
+                .flatMap(way -> Stream.of(Rule.values()).map(rule -> Arguments.of(way, rule)));
     }
 
     @ParameterizedTest(name = "{0} {1}")
     @MethodSource("cells")
-    void eachWayInHasTheRulesOfItsRow(WayIn way, Rule rule) throws Exception {
+    void eachWayInHasTheRulesOfItsRow(PublishSource way, Rule rule) throws Exception {
         String row = TABLE.lines()
                 .filter(each -> each.startsWith(way + " "))
                 .findFirst()
@@ -178,7 +180,7 @@ class EveryWayInTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CLIENT", "HTTP", "BRIDGE"})
-    void aReplyThatNoQueueGetsArrivesAndIsNotUnroutable(WayIn way) throws Exception {
+    void aReplyThatNoQueueGetsArrivesAndIsNotUnroutable(PublishSource way) throws Exception {
         List<String> replies = new CopyOnWriteArrayList<>();
         exchange = "";
         key = replyAddress(replies);
@@ -221,7 +223,7 @@ class EveryWayInTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CLIENT", "HTTP", "BRIDGE"})
-    void anUnroutableMessageIsTraced(WayIn way) throws Exception {
+    void anUnroutableMessageIsTraced(PublishSource way) throws Exception {
         List<Delivery> traces = traces();
         exchange = "amq.direct";
 
@@ -235,7 +237,7 @@ class EveryWayInTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CLIENT", "HTTP", "MOVE", "RESTORE"})
-    void aSwitchoverBlocksAsAnAlarmDoes(WayIn way) throws Exception {
+    void aSwitchoverBlocksAsAnAlarmDoes(PublishSource way) throws Exception {
         Callable<String> send = prepare(way);
         node.connections().blockForSwitchover(Set.of(new VhostName(vhost)));
 
@@ -244,9 +246,9 @@ class EveryWayInTest {
 
     // The rules that refuse. Each returns a part of the refusal.
 
-    private String withoutRights(WayIn way) {
+    private String withoutRights(PublishSource way) {
         // Only an administrator may read a queue of copies, but the upstream of one needs no permission to write.
-        tag(way == WayIn.STANDBY ? "administrator" : "policymaker");
+        tag(way == PublishSource.STANDBY ? "administrator" : "policymaker");
         permit(vhost, APP, "^amq\\.topic$");
         put("/topic-permissions/" + vhost + "/" + APP, Map.of("exchange", exchange, "write", "^$", "read", ".*"));
         return "refused";
@@ -311,7 +313,7 @@ class EveryWayInTest {
 
     // The ways in. Each call waits for the outcome: TAKEN, or why not.
 
-    private Callable<String> prepare(WayIn way) throws Exception {
+    private Callable<String> prepare(PublishSource way) throws Exception {
         return switch (way) {
             case CLIENT -> this::publish;
             case HTTP ->
@@ -392,7 +394,7 @@ class EveryWayInTest {
     }
 
     private String bridgeOutcome() {
-        for (Bridges.Running each : bridges()) {
+        for (BridgeManager.RunningBridge each : bridges()) {
             if (each.progress().moved() > 0) {
                 return TAKEN;
             } else if (each.progress().reason() != null) {
@@ -405,7 +407,7 @@ class EveryWayInTest {
         return null;
     }
 
-    private List<Bridges.Running> bridges() {
+    private List<BridgeManager.RunningBridge> bridges() {
         return node.scope().bridges().here().stream()
                 .filter(each -> each.plan().label().vhost().value().equals(vhost))
                 .toList();

@@ -16,6 +16,8 @@ import io.leveret.model.control.HttpTransport;
 import io.leveret.model.control.SignedClient;
 import io.leveret.model.view.UnreachablePorts;
 import io.leveret.node.config.NodeConfig;
+import io.leveret.node.server.ControlFixture;
+import io.leveret.node.server.NodeServer;
 import io.leveret.testing.FreePorts;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
@@ -61,7 +63,7 @@ class InterNodeTlsTest {
         final int amqpPort = ports.next();
         final int tlsPort = ports.next();
         final Map<String, String> settings = new HashMap<>(Map.of("LEVERET_SECRET", ControlFixture.SECRET));
-        ServedNode served;
+        NodeServer served;
         CompletableFuture<?> booted;
 
         Node(String name) {
@@ -90,7 +92,7 @@ class InterNodeTlsTest {
             settings.put("LEVERET_AMQP_PORT", String.valueOf(amqpPort));
             settings.put("LEVERET_METRICS_PORT", "none");
             settings.put("LEVERET_DATA", folder.resolve(address.name().value()).toString());
-            served = new ServedNode(NodeConfig.fromEnvironment(settings));
+            served = new NodeServer(NodeConfig.fromEnvironment(settings));
             booted = CompletableFuture.runAsync(served::boot, threads);
         }
 

@@ -2,6 +2,7 @@ package io.leveret.node;
 
 import io.leveret.model.MemberAddress;
 import io.leveret.model.control.ControlSignature;
+import io.leveret.node.server.ControlFixture;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

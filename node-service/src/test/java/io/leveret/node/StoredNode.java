@@ -7,9 +7,10 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.GetResponse;
 import io.leveret.model.settings.RabbitMqSettings;
+import io.leveret.node.config.ComponentSettings;
 import io.leveret.node.config.NodeConfig;
-import io.leveret.node.config.PartSettings;
 import io.leveret.node.runtime.FileTree;
+import io.leveret.node.server.NodeProcess;
 import io.leveret.node.upgrade.DataUpgrade;
 import io.leveret.testing.FreePorts;
 import java.io.IOException;
@@ -62,7 +63,7 @@ public final class StoredNode {
     }
 
     public DataUpgrade upgrade() {
-        return PartSettings.upgrade(config());
+        return ComponentSettings.upgrade(config());
     }
 
     /** Starts the node, lets a client work, and stops it. */

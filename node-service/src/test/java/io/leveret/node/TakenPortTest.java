@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.node.config.NodeConfig;
+import io.leveret.node.server.ControlFixture;
+import io.leveret.node.server.NodeServer;
 import io.leveret.testing.FreePorts;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -24,7 +26,7 @@ class TakenPortTest {
         MemberAddress address = new MemberAddress(
                 new NodeName("a"), "127.0.0.1", ports.next(), ports.next(), ports.next(), ports.next());
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            ServedNode node = new ServedNode(NodeConfig.fromEnvironment(Map.ofEntries(
+            NodeServer node = new NodeServer(NodeConfig.fromEnvironment(Map.ofEntries(
                     Map.entry("LEVERET_SECRET", ControlFixture.SECRET),
                     Map.entry("LEVERET_NODE_NAME", "a"),
                     Map.entry("LEVERET_INITIAL_MEMBERS", address.toString()),

@@ -12,6 +12,8 @@ import com.rabbitmq.client.GetResponse;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.node.config.NodeConfig;
+import io.leveret.node.server.ControlFixture;
+import io.leveret.node.server.NodeServer;
 import io.leveret.testing.FreePorts;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -54,13 +56,13 @@ class UpkeepTest {
     private static final class Node {
         final MemberAddress address;
         final int amqpPort;
-        final ServedNode served;
+        final NodeServer served;
 
         Node(String name, Iterator<Integer> ports, String others) {
             address = new MemberAddress(
                     new NodeName(name), "127.0.0.1", ports.next(), ports.next(), ports.next(), ports.next());
             amqpPort = ports.next();
-            served = new ServedNode(NodeConfig.fromEnvironment(Map.of(
+            served = new NodeServer(NodeConfig.fromEnvironment(Map.of(
                     "LEVERET_SECRET",
                     ControlFixture.SECRET,
                     "LEVERET_NODE_NAME",
@@ -133,17 +135,17 @@ class UpkeepTest {
         a = new Node("a", ports, "");
         b = new Node("b", ports, "," + a.address);
         c = new Node("c", ports, "," + a.address);
-        onAll(ServedNode::boot);
+        onAll(NodeServer::boot);
         mirror("ha");
     }
 
     @AfterAll
     static void stop() {
-        onAll(ServedNode::abandon);
+        onAll(NodeServer::abandon);
         THREADS.shutdownNow();
     }
 
-    private static void onAll(Consumer<ServedNode> action) {
+    private static void onAll(Consumer<NodeServer> action) {
         Stream.of(a, b, c)
                 .map(each -> CompletableFuture.runAsync(() -> action.accept(each.served), THREADS))
                 .toList()

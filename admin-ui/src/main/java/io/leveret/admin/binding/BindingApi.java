@@ -6,7 +6,7 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.web.api.Api;
-import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.admin.web.api.ApiException;
 import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
@@ -79,7 +79,7 @@ class BindingApi {
             HttpServletRequest request) {
         ControlPath path =
                 BindingMutations.path(vhost, source, kind, destination).plus(key);
-        return ListQuery.columns(request, ApiProblem.found(queries.find(path, BindingView.class)));
+        return ListQuery.columns(request, ApiException.found(queries.find(path, BindingView.class)));
     }
 
     @DeleteMapping("/bindings/{vhost}/e/{source}/{kind:[eq]}/{destination}/{key}")

@@ -11,5 +11,5 @@ package io.leveret.admin.cluster;
  */
 public interface BrokerCommands {
     /** Makes a change and returns the node's answer. */
-    CommandAnswer apply(Mutation mutation);
+    CommandResponse apply(Mutation mutation);
 }

@@ -175,11 +175,11 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     }
 
     @Override
-    public CommandAnswer apply(Mutation mutation) {
+    public CommandResponse apply(Mutation mutation) {
         byte[] body = mutation.body() == null ? new byte[0] : bytes(mutation.body());
         ControlResponse answer =
                 checked(send(new Call(mutation.method(), mutation.path(), body, mutation.headers(), true)));
-        return new CommandAnswer(answer.status(), answer.header("Location"), text(answer));
+        return new CommandResponse(answer.status(), answer.header("Location"), text(answer));
     }
 
     /** Asks the other nodes in turn. Later requests start with the first whose answer passes the test. */

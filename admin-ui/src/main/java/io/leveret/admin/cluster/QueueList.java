@@ -30,7 +30,7 @@ public class QueueList implements ClusterCache {
 
     private final BrokerQueries queries;
     private final Clock clock;
-    private @Nullable Reading last;
+    private @Nullable CachedGroups last;
 
     QueueList(NodeClient queries, Clock clock) {
         this.queries = queries;
@@ -44,19 +44,19 @@ public class QueueList implements ClusterCache {
         }
     }
 
-    private record Reading(List<QueueGroup> groups, long usableUntilMillis) {}
+    private record CachedGroups(List<QueueGroup> groups, long usableUntilMillis) {}
 
     /** All queues. Concurrent callers wait for one reading, and get the same list. */
     public synchronized List<QueueGroup> groups() {
         long start = clock.millis();
-        Reading known = last;
+        CachedGroups known = last;
         if (known != null && start < known.usableUntilMillis()) {
             return known.groups();
         }
         last = null;
         List<QueueGroup> groups = freshGroups();
         long end = clock.millis();
-        last = new Reading(groups, end + Math.min(KEPT_MILLIS_MAX, (end - start) * KEPT_TIMES));
+        last = new CachedGroups(groups, end + Math.min(KEPT_MILLIS_MAX, (end - start) * KEPT_TIMES));
         return groups;
     }
 

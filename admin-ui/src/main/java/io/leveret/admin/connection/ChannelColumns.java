@@ -1,6 +1,6 @@
 package io.leveret.admin.connection;
 
-import io.leveret.admin.web.page.ColumnChoice;
+import io.leveret.admin.web.page.ColumnSelection;
 import io.leveret.admin.web.page.TableList;
 import io.leveret.model.view.MessageStats;
 import java.util.Comparator;
@@ -10,21 +10,21 @@ import java.util.function.Function;
 
 /** The columns of the list of channels, and how each is sorted. */
 final class ChannelColumns {
-    static final List<ColumnChoice.Column> OFFERED = List.of(
-            ColumnChoice.usual("vhost", "Virtual host"),
-            ColumnChoice.usual("user", "User"),
-            ColumnChoice.usual("node", "Node"),
-            ColumnChoice.usual("mode", "Mode"),
-            ColumnChoice.usual("state", "State"),
-            ColumnChoice.usual("unacked", "Unacked"),
-            ColumnChoice.usual("unconfirmed", "Unconfirmed"),
-            ColumnChoice.usual("prefetch", "Prefetch"),
-            ColumnChoice.usual("consumers", "Consumers"),
-            ColumnChoice.usual("publish", "Publish /s"),
-            ColumnChoice.extra("confirm", "Confirm /s"),
-            ColumnChoice.usual("deliver", "Deliver /s"),
-            ColumnChoice.extra("redeliver", "Redeliver /s"),
-            ColumnChoice.usual("ack", "Ack /s"));
+    static final List<ColumnSelection.Column> OFFERED = List.of(
+            ColumnSelection.usual("vhost", "Virtual host"),
+            ColumnSelection.usual("user", "User"),
+            ColumnSelection.usual("node", "Node"),
+            ColumnSelection.usual("mode", "Mode"),
+            ColumnSelection.usual("state", "State"),
+            ColumnSelection.usual("unacked", "Unacked"),
+            ColumnSelection.usual("unconfirmed", "Unconfirmed"),
+            ColumnSelection.usual("prefetch", "Prefetch"),
+            ColumnSelection.usual("consumers", "Consumers"),
+            ColumnSelection.usual("publish", "Publish /s"),
+            ColumnSelection.extra("confirm", "Confirm /s"),
+            ColumnSelection.usual("deliver", "Deliver /s"),
+            ColumnSelection.extra("redeliver", "Redeliver /s"),
+            ColumnSelection.usual("ack", "Ack /s"));
 
     static final TableList.Columns<ChannelRow> SORTED = new TableList.Columns<>(
             Map.ofEntries(

@@ -6,8 +6,8 @@ import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.web.api.Api;
-import io.leveret.admin.web.api.ApiAccess;
-import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.admin.web.api.ApiAccessInterceptor;
+import io.leveret.admin.web.api.ApiException;
 import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.ListQuery;
 import io.leveret.admin.web.api.SampleWindows;
@@ -70,7 +70,7 @@ class ConnectionApi {
             HttpServletRequest request,
             SignedInUser user) {
         if (!user.isAdministrator() && !user.owns(name)) {
-            throw ApiAccess.denied("User not authorised to access object");
+            throw ApiAccessInterceptor.denied("User not authorised to access object");
         }
         visible(request, user).stream()
                 .filter(one -> one.user().equals(name) && !one.state().equals(CLOSING))
@@ -101,7 +101,7 @@ class ConnectionApi {
             SignedInUser user) {
         ConnectionView connection = own(ControlPath.of("connections", name), user);
         if (!user.isAdministrator() && !user.owns(connection.user())) {
-            throw ApiAccess.denied("User not authorised to access object");
+            throw ApiAccessInterceptor.denied("User not authorised to access object");
         }
         return ApiResponses.of(commands.apply(ConnectionMutations.close(connection, reason)));
     }
@@ -130,9 +130,9 @@ class ConnectionApi {
     @GetMapping("/channels/{name}")
     Object channel(@PathVariable String name, HttpServletRequest request, SignedInUser user) {
         ControlPath path = SampleWindows.of(request, ControlPath.of("channels", name));
-        ChannelView channel = ApiProblem.found(queries.find(path, ChannelView.class));
+        ChannelView channel = ApiException.found(queries.find(path, ChannelView.class));
         if (!user.maySeeClientsOf(channel.user())) {
-            throw ApiAccess.denied("User not authorised to access object");
+            throw ApiAccessInterceptor.denied("User not authorised to access object");
         }
         return ListQuery.columns(request, channel);
     }
@@ -154,9 +154,9 @@ class ConnectionApi {
     }
 
     private ConnectionView own(ControlPath path, SignedInUser user) {
-        ConnectionView connection = ApiProblem.found(queries.find(path, ConnectionView.class));
+        ConnectionView connection = ApiException.found(queries.find(path, ConnectionView.class));
         if (!user.maySeeClientsOf(connection.user())) {
-            throw ApiAccess.denied("User not authorised to access object");
+            throw ApiAccessInterceptor.denied("User not authorised to access object");
         }
         return connection;
     }
@@ -173,6 +173,6 @@ class ConnectionApi {
     }
 
     private void requireVhost(String vhost) {
-        ApiProblem.found(queries.find(ControlPath.of("vhosts", vhost).withoutStatistics(), VhostView.class));
+        ApiException.found(queries.find(ControlPath.of("vhosts", vhost).withoutStatistics(), VhostView.class));
     }
 }

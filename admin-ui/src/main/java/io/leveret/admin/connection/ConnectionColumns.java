@@ -1,6 +1,6 @@
 package io.leveret.admin.connection;
 
-import io.leveret.admin.web.page.ColumnChoice;
+import io.leveret.admin.web.page.ColumnSelection;
 import io.leveret.admin.web.page.TableList;
 import io.leveret.model.view.Rate;
 import java.util.Comparator;
@@ -11,17 +11,17 @@ import org.jspecify.annotations.Nullable;
 
 /** The columns of the list of connections, and how each is sorted. */
 final class ConnectionColumns {
-    static final List<ColumnChoice.Column> OFFERED = List.of(
-            ColumnChoice.usual("vhost", "Virtual host"),
-            ColumnChoice.usual("user", "User"),
-            ColumnChoice.usual("node", "Node"),
-            ColumnChoice.usual("state", "State"),
-            ColumnChoice.usual("protocol", "Protocol"),
-            ColumnChoice.usual("channels", "Channels"),
-            ColumnChoice.usual("received", "From client"),
-            ColumnChoice.usual("sent", "To client"),
-            ColumnChoice.extra("pending", "Send pending"),
-            ColumnChoice.usual("connected", "Connected"));
+    static final List<ColumnSelection.Column> OFFERED = List.of(
+            ColumnSelection.usual("vhost", "Virtual host"),
+            ColumnSelection.usual("user", "User"),
+            ColumnSelection.usual("node", "Node"),
+            ColumnSelection.usual("state", "State"),
+            ColumnSelection.usual("protocol", "Protocol"),
+            ColumnSelection.usual("channels", "Channels"),
+            ColumnSelection.usual("received", "From client"),
+            ColumnSelection.usual("sent", "To client"),
+            ColumnSelection.extra("pending", "Send pending"),
+            ColumnSelection.usual("connected", "Connected"));
 
     static final TableList.Columns<ConnectionRow> SORTED = new TableList.Columns<>(
             Map.ofEntries(

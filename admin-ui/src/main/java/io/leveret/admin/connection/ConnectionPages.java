@@ -5,7 +5,7 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.Tag;
-import io.leveret.admin.web.page.ColumnChoice;
+import io.leveret.admin.web.page.ColumnSelection;
 import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
@@ -43,7 +43,7 @@ class ConnectionPages {
                 .map(connection -> new ConnectionRow(connection, clock))
                 .toList();
         model.addAttribute("list", TableList.of(rows, ConnectionColumns.SORTED, request));
-        model.addAttribute("columns", ColumnChoice.of("connections", ConnectionColumns.OFFERED, request));
+        model.addAttribute("columns", ColumnSelection.of("connections", ConnectionColumns.OFFERED, request));
         return "connection/list";
     }
 
@@ -82,7 +82,7 @@ class ConnectionPages {
                 .map(ChannelRow::new)
                 .toList();
         model.addAttribute("list", TableList.of(channels, ChannelColumns.SORTED, request));
-        model.addAttribute("columns", ColumnChoice.of("channels", ChannelColumns.OFFERED, request));
+        model.addAttribute("columns", ColumnSelection.of("channels", ChannelColumns.OFFERED, request));
         return "connection/channels";
     }
 

@@ -21,10 +21,10 @@ class BackgroundImports {
     private static final int PATIENCE_SECONDS = 2;
 
     private final Executor threads;
-    private @Nullable Started last;
+    private @Nullable ImportTask last;
 
     /** @param outcome the attributes with which the page shows it */
-    private record Started(String user, CompletableFuture<Map<String, Object>> outcome) {}
+    private record ImportTask(String user, CompletableFuture<Map<String, Object>> outcome) {}
 
     BackgroundImports() {
         SimpleAsyncTaskExecutor named = new SimpleAsyncTaskExecutor("import-");
@@ -40,7 +40,7 @@ class BackgroundImports {
                 return false;
             }
             outcome = CompletableFuture.supplyAsync(task, threads);
-            last = new Started(user, outcome);
+            last = new ImportTask(user, outcome);
         }
         outcome.handle((shown, fault) -> true)
                 .completeOnTimeout(true, PATIENCE_SECONDS, TimeUnit.SECONDS)
@@ -55,7 +55,7 @@ class BackgroundImports {
 
     /** The outcome of this user's import, once; empty if there is none yet. Throws what the import has thrown. */
     synchronized Map<String, Object> takeOutcome(String user) {
-        Started own = last;
+        ImportTask own = last;
         if (own == null || !own.user.equals(user) || !own.outcome.isDone()) {
             return Map.of();
         }

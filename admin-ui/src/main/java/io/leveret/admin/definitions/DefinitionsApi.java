@@ -6,12 +6,12 @@ import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.api.Api;
-import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.admin.web.api.ApiException;
 import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.DryRun;
-import io.leveret.admin.web.api.HasDryRun;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
+import io.leveret.admin.web.api.SupportsDryRun;
 import io.leveret.model.view.DefinitionsView;
 import io.leveret.model.view.ImportProgress;
 import jakarta.servlet.http.HttpServletRequest;
@@ -59,7 +59,7 @@ class DefinitionsApi {
 
     @PostMapping({"/definitions", "/all-configuration", "/definitions/{vhost}"})
     @RequiresTag(Tag.ADMINISTRATOR)
-    @HasDryRun
+    @SupportsDryRun
     ResponseEntity<Object> load(
             @PathVariable(required = false) @Nullable String vhost,
             @RequestBody(required = false) byte @Nullable [] body,
@@ -85,14 +85,14 @@ class DefinitionsApi {
             path = {"/definitions", "/all-configuration", "/definitions/{vhost}"},
             consumes = MediaType.MULTIPART_FORM_DATA_VALUE)
     @RequiresTag(Tag.ADMINISTRATOR)
-    @HasDryRun
+    @SupportsDryRun
     ResponseEntity<Object> upload(
             @PathVariable(required = false) @Nullable String vhost,
             @RequestParam Map<String, MultipartFile> files,
             HttpServletRequest request)
             throws IOException {
         if (files.isEmpty()) {
-            throw ApiProblem.badRequest(
+            throw ApiException.badRequest(
                     "the multipart form has no file. Send the definitions with curl -F file=@definitions.json");
         }
         byte[] file = files.values().iterator().next().getBytes();

@@ -7,7 +7,7 @@ import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
-import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.admin.web.api.ApiException;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
@@ -94,7 +94,7 @@ class DefinitionsPages {
             ImportReport report = isDryRun ? upload.dryRun(queries) : imported(upload);
             String done = isDryRun ? "Nothing was changed. An import of %s would give: %s." : "Imported %s: %s.";
             return Map.of("done", done.formatted(name, report.summary()), "report", report);
-        } catch (ApiProblem refused) {
+        } catch (ApiException refused) {
             return Map.of("refused", String.valueOf(refused.getMessage()));
         } catch (BrokerRefusedException refused) {
             JsonNode report = Json.parse(refused.body()).path("report");

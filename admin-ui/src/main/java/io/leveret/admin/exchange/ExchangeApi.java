@@ -2,11 +2,11 @@ package io.leveret.admin.exchange;
 
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
-import io.leveret.admin.cluster.CommandAnswer;
+import io.leveret.admin.cluster.CommandResponse;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.web.api.Api;
-import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.admin.web.api.ApiException;
 import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
@@ -58,7 +58,7 @@ class ExchangeApi {
     @GetMapping("/exchanges/{vhost}/{name}")
     Object exchange(@PathVariable String vhost, @PathVariable String name, HttpServletRequest request) {
         ControlPath path = SampleWindows.of(request, ExchangeMutations.path(vhost, name));
-        return ListQuery.columns(request, ApiProblem.found(queries.find(path, ExchangeView.class)));
+        return ListQuery.columns(request, ApiException.found(queries.find(path, ExchangeView.class)));
     }
 
     @PutMapping("/exchanges/{vhost}/{name}")
@@ -111,18 +111,18 @@ class ExchangeApi {
     private ResponseEntity<Object> published(String vhost, String name, byte @Nullable [] body) {
         JsonBody message = JsonBody.of(body).require("properties", "routing_key", "payload", "payload_encoding");
         if (!(message.get("payload") instanceof String payload)) {
-            throw ApiProblem.badRequest("payload_not_string");
+            throw ApiException.badRequest("payload_not_string");
         }
         String encoding = message.text("payload_encoding", "");
         if (!encoding.equals("base64") && !encoding.equals("string")) {
-            throw ApiProblem.badRequest(List.of("unsupported_encoding", encoding));
+            throw ApiException.badRequest(List.of("unsupported_encoding", encoding));
         }
         PublishRequest request = new PublishRequest(
                 message.object("properties"),
                 message.text("routing_key", ""),
                 encoding.equals("base64") ? base64(payload) : payload,
                 encoding);
-        CommandAnswer answer = commands.apply(ExchangeMutations.publish(vhost, name, request));
+        CommandResponse answer = commands.apply(ExchangeMutations.publish(vhost, name, request));
         Map<String, Object> outcome = Json.object(answer.body());
         // Clients compare the answer with {"routed":true}, so "confirmed" is only added when it is false.
         outcome.remove("confirmed", true);

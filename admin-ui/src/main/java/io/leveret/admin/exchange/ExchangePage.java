@@ -4,12 +4,12 @@ import io.leveret.admin.cluster.BindingMutations;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
-import io.leveret.admin.cluster.CommandAnswer;
+import io.leveret.admin.cluster.CommandResponse;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.web.chart.ObjectCharts;
-import io.leveret.admin.web.form.FormFaultException;
 import io.leveret.admin.web.form.FormMessage;
 import io.leveret.admin.web.form.FormPairs;
+import io.leveret.admin.web.form.InvalidFormFieldException;
 import io.leveret.admin.web.form.SubmittedForm;
 import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.NoAccessException;
@@ -149,7 +149,7 @@ class ExchangePage {
                 case "publish" -> publish(vhost, name, fields, flash);
                 default -> flash.addFlashAttribute("refused", "There is no action “" + what + "”.");
             }
-        } catch (FormFaultException wrong) {
+        } catch (InvalidFormFieldException wrong) {
             form.refused(wrong).keep(flash);
         } catch (BrokerRefusedException refused) {
             flash.addFlashAttribute("refused", refused.error().reason());
@@ -180,7 +180,7 @@ class ExchangePage {
 
     private void publish(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {
         PublishRequest message = FormMessage.of(fields, fields.getOrDefault("routing_key", ""));
-        CommandAnswer answer = commands.apply(ExchangeMutations.publish(vhost, name, message));
+        CommandResponse answer = commands.apply(ExchangeMutations.publish(vhost, name, message));
         JsonNode outcome = Json.parse(answer.body());
         if (!outcome.path("routed").asBoolean(false)) {
             flash.addFlashAttribute("refused", "The message was routed to no queue.");

@@ -4,9 +4,9 @@ import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.web.form.FormFaultException;
+import io.leveret.admin.web.form.InvalidFormFieldException;
 import io.leveret.admin.web.form.SubmittedForm;
-import io.leveret.admin.web.page.ColumnChoice;
+import io.leveret.admin.web.page.ColumnSelection;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
@@ -45,12 +45,12 @@ class ExchangePages {
             "name",
             (row, text, parameters) -> text.test(row.name()));
 
-    private static final List<ColumnChoice.Column> OFFERED = List.of(
-            ColumnChoice.usual("vhost", "Virtual host"),
-            ColumnChoice.usual("type", "Type"),
-            ColumnChoice.usual("features", "Features"),
-            ColumnChoice.usual("in", "In /s"),
-            ColumnChoice.usual("out", "Out /s"));
+    private static final List<ColumnSelection.Column> OFFERED = List.of(
+            ColumnSelection.usual("vhost", "Virtual host"),
+            ColumnSelection.usual("type", "Type"),
+            ColumnSelection.usual("features", "Features"),
+            ColumnSelection.usual("in", "In /s"),
+            ColumnSelection.usual("out", "Out /s"));
 
     private final BrokerQueries queries;
     private final BrokerCommands commands;
@@ -75,7 +75,7 @@ class ExchangePages {
         }
 
         public String deleteLink() {
-            return ExchangeDeletion.link(exchange.vhost(), exchange.name());
+            return ExchangeDeletionPage.link(exchange.vhost(), exchange.name());
         }
 
         public String policyLink() {
@@ -131,7 +131,7 @@ class ExchangePages {
                 .toList();
         model.addAttribute("list", TableList.of(rows, COLUMNS, request));
         model.addAttribute("editor", ExchangeHints.EDITOR);
-        model.addAttribute("columns", ColumnChoice.of("exchanges", OFFERED, request));
+        model.addAttribute("columns", ColumnSelection.of("exchanges", OFFERED, request));
         return "exchange/list";
     }
 
@@ -159,7 +159,7 @@ class ExchangePages {
                     .isCreated();
             flash.addFlashAttribute(
                     "done", "Exchange " + name + " in " + in + (isNew ? " is declared." : " already exists."));
-        } catch (FormFaultException wrong) {
+        } catch (InvalidFormFieldException wrong) {
             form.refused(wrong).keep(flash);
         } catch (BrokerRefusedException refused) {
             form.refused(refused).keep(flash);

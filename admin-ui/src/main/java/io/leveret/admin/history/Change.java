@@ -167,7 +167,7 @@ public class Change {
                 new TimelineEntry.Action(verb, kind, vhost, name),
                 new TimelineEntry.Result(
                         outcome.name().toLowerCase(Locale.ROOT),
-                        reason == null ? null : Secrets.hiddenIn(reason),
+                        reason == null ? null : PasswordRedactor.hiddenIn(reason),
                         before,
                         after),
                 queues == null ? List.of() : List.of(Json.view(Json.parse(queues), QueueSet[].class)));

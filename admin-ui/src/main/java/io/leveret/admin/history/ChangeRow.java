@@ -1,10 +1,10 @@
 package io.leveret.admin.history;
 
 import io.leveret.admin.web.page.Pill;
+import io.leveret.admin.web.text.ErrorMessages;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Json;
 import io.leveret.admin.web.text.Paths;
-import io.leveret.admin.web.text.RefusalTexts;
 import io.leveret.model.timeline.QueueSet;
 import io.leveret.model.timeline.TimelineEntry;
 import io.leveret.model.timeline.TimelineText;
@@ -76,7 +76,7 @@ public record ChangeRow(Change change, TimelineEntry entry) {
     }
 
     private static @Nullable Object shown(@Nullable String json) {
-        String hidden = Secrets.hiddenInJson(json);
+        String hidden = PasswordRedactor.hiddenInJson(json);
         return hidden == null ? null : Json.parse(hidden);
     }
 
@@ -91,7 +91,7 @@ public record ChangeRow(Change change, TimelineEntry entry) {
     }
 
     public String reason() {
-        return RefusalTexts.inWords(Secrets.hiddenIn(Objects.requireNonNullElse(change.reason(), "")));
+        return ErrorMessages.inWords(PasswordRedactor.hiddenIn(Objects.requireNonNullElse(change.reason(), "")));
     }
 
     public String objectLink() {
@@ -148,7 +148,7 @@ public record ChangeRow(Change change, TimelineEntry entry) {
 
     private static Map<String, Object> flat(@Nullable String json) {
         Map<String, Object> flat = new TreeMap<>();
-        JsonNode state = Json.parse(Objects.requireNonNullElse(Secrets.hiddenInJson(json), "{}"));
+        JsonNode state = Json.parse(Objects.requireNonNullElse(PasswordRedactor.hiddenInJson(json), "{}"));
         // Limits and topic permissions are lists.
         if (state.isArray() && state.size() > 1) {
             return Map.of("all", state.toString());

@@ -20,9 +20,9 @@ public class History implements DeletionLog {
     private static final int ROWS_PER_READ = 1_000;
 
     private final ChangeRepository changes;
-    private final TimelineCopy copy;
+    private final TimelineImporter copy;
 
-    History(ChangeRepository changes, TimelineCopy copy) {
+    History(ChangeRepository changes, TimelineImporter copy) {
         this.changes = changes;
         this.copy = copy;
     }
@@ -52,8 +52,8 @@ public class History implements DeletionLog {
             // A new row moves the others into the next page.
             read.stream()
                     .filter(each -> seen.add(each.id()))
-                    .forEach(each ->
-                            Audience.part(each.entry(), user).ifPresent(part -> rows.add(new ChangeRow(each, part))));
+                    .forEach(each -> TimelineAccessFilter.part(each.entry(), user)
+                            .ifPresent(part -> rows.add(new ChangeRow(each, part))));
             hasMore = read.size() == page.getPageSize();
         }
         return new Listing(rows.stream().limit(count).toList(), isCurrent);

@@ -8,8 +8,8 @@ import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
+import io.leveret.admin.web.text.ErrorMessages;
 import io.leveret.admin.web.text.Json;
-import io.leveret.admin.web.text.RefusalTexts;
 import java.util.Map;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -75,7 +75,7 @@ class HistoryPages {
                     "done", "Policy " + change.name() + " in " + change.vhost() + " is as it was before.");
         } catch (BrokerRefusedException refused) {
             flash.addFlashAttribute(
-                    "refused", RefusalTexts.inWords(refused.error().reason()));
+                    "refused", ErrorMessages.inWords(refused.error().reason()));
         }
         return "redirect:" + row.objectLink();
     }

@@ -2,7 +2,7 @@ package io.leveret.admin.history;
 
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.web.api.Api;
-import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.admin.web.api.ApiException;
 import io.leveret.model.view.TimelineView;
 import java.util.List;
 import org.springframework.http.ResponseEntity;
@@ -29,7 +29,7 @@ class TimelineApi {
             @RequestParam(defaultValue = "200") String last,
             SignedInUser user) {
         if ((kind.isEmpty() && !name.isEmpty()) || (name.isEmpty() && !vhost.isEmpty())) {
-            throw ApiProblem.badRequest("'vhost' needs 'name', and 'name' needs 'kind'");
+            throw ApiException.badRequest("'vhost' needs 'name', and 'name' needs 'kind'");
         }
         History.Listing listing = history.seenBy(user, new History.Selection(kind, vhost, name), count(last));
         List<TimelineView> views = listing.rows().stream().map(ChangeRow::view).toList();
@@ -42,7 +42,7 @@ class TimelineApi {
         try {
             return TimelineView.last(last);
         } catch (IllegalArgumentException wrong) {
-            throw ApiProblem.badRequest(String.valueOf(wrong.getMessage()));
+            throw ApiException.badRequest(String.valueOf(wrong.getMessage()));
         }
     }
 }

@@ -4,9 +4,9 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.security.LoginFailures;
+import io.leveret.admin.security.LoginFailureCookie;
 import io.leveret.admin.security.LoginSettings;
-import io.leveret.admin.security.OpenToAll;
+import io.leveret.admin.security.PublicEndpoint;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.model.view.NamedView;
 import io.leveret.model.view.NodeView;
@@ -23,16 +23,16 @@ import org.springframework.web.bind.annotation.RequestParam;
 class LoginPage {
     private final BrokerQueries queries;
     private final LoginSettings settings;
-    private final LoginFailures failures;
+    private final LoginFailureCookie failures;
 
-    LoginPage(BrokerQueries queries, LoginSettings settings, LoginFailures failures) {
+    LoginPage(BrokerQueries queries, LoginSettings settings, LoginFailureCookie failures) {
         this.settings = settings;
         this.failures = failures;
         this.queries = queries;
     }
 
     @GetMapping("/login")
-    @OpenToAll
+    @PublicEndpoint
     String login(
             @RequestParam(required = false) @Nullable String error,
             Model model,

@@ -5,14 +5,14 @@ import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.ClusterSettings;
 import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.security.ExternalLogins;
+import io.leveret.admin.security.EncryptedCookie;
+import io.leveret.admin.security.ExternalLoginManager;
 import io.leveret.admin.security.LoginFailedException;
-import io.leveret.admin.security.LoginFailures;
+import io.leveret.admin.security.LoginFailureCookie;
 import io.leveret.admin.security.LoginSettings;
-import io.leveret.admin.security.OpenToAll;
+import io.leveret.admin.security.PublicEndpoint;
 import io.leveret.admin.security.RequestPaths;
-import io.leveret.admin.security.SealedCookie;
-import io.leveret.admin.security.WantedPage;
+import io.leveret.admin.security.SavedRequestCookie;
 import io.leveret.admin.sso.OidcClient;
 import io.leveret.admin.sso.PendingLogin;
 import io.leveret.admin.sso.ProviderException;
@@ -36,17 +36,17 @@ class SsoPages {
 
     private final LoginSettings settings;
     private final ObjectProvider<OidcClient> provider;
-    private final ExternalLogins logins;
-    private final LoginFailures failures;
+    private final ExternalLoginManager logins;
+    private final LoginFailureCookie failures;
     private final BrokerQueries queries;
-    private final SealedCookie<PendingLogin> cookie;
+    private final EncryptedCookie<PendingLogin> cookie;
     private final Clock clock;
 
     SsoPages(
             LoginSettings settings,
             ObjectProvider<OidcClient> provider,
-            ExternalLogins logins,
-            LoginFailures failures,
+            ExternalLoginManager logins,
+            LoginFailureCookie failures,
             BrokerQueries queries,
             ClusterSettings cluster,
             Clock clock) {
@@ -55,13 +55,13 @@ class SsoPages {
         this.logins = logins;
         this.failures = failures;
         this.queries = queries;
-        this.cookie = new SealedCookie<>("leveret-sso", PendingLogin.class, cluster.sharedSecret(), clock);
+        this.cookie = new EncryptedCookie<>("leveret-sso", PendingLogin.class, cluster.sharedSecret(), clock);
         this.clock = clock;
     }
 
     /** With the parameter {@code again}, the provider asks who the user is, so that one without tags can change the account. */
     @GetMapping(RequestPaths.SSO_START)
-    @OpenToAll
+    @PublicEndpoint
     void start(HttpServletRequest request, HttpServletResponse response) throws IOException {
         toProvider(true, request.getParameter("again") != null, request, response);
     }
@@ -76,7 +76,7 @@ class SsoPages {
     }
 
     @GetMapping(RequestPaths.SSO_CALLBACK)
-    @OpenToAll
+    @PublicEndpoint
     void callback(@RequestParam Map<String, String> query, HttpServletRequest request, HttpServletResponse response)
             throws IOException {
         PendingLogin pending = cookie.read(request)
@@ -99,7 +99,7 @@ class SsoPages {
         if (!logins.begin(client().finish(pending, code), request, response)) {
             throw new LoginFailedException("The cluster refused the access token. " + advice());
         }
-        WantedPage.redirect(request, response);
+        SavedRequestCookie.redirect(request, response);
     }
 
     private String advice() {

@@ -4,7 +4,7 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.web.api.Api;
-import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.admin.web.api.ApiException;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.view.AuthBackendView;
 import jakarta.servlet.http.HttpServletRequest;
@@ -85,7 +85,7 @@ class HealthApi {
             return List.of(
                     queries.find(ControlPath.of("auth-backends"), AuthBackendView[].class)
                             .orElseThrow(
-                                    () -> new ApiProblem(
+                                    () -> new ApiException(
                                             503,
                                             "unavailable",
                                             "the node that responded runs an earlier release, which cannot check the others. Name a node with ?node=")));
@@ -112,7 +112,7 @@ class HealthApi {
             @RequestParam(defaultValue = "") String node,
             HttpServletResponse response) {
         if (!port.matches("[0-9]{1,5}")) {
-            throw ApiProblem.badRequest("Invalid port");
+            throw ApiException.badRequest("Invalid port");
         }
         int own = request.getLocalPort();
         if (Integer.parseInt(port) == own) {
@@ -134,10 +134,10 @@ class HealthApi {
             @RequestParam(defaultValue = "") String node,
             HttpServletResponse response) {
         if (!within.matches("[0-9]{1,5}")) {
-            throw ApiProblem.badRequest("Invalid expiration value.");
+            throw ApiException.badRequest("Invalid expiration value.");
         }
         if (!Set.of("days", "weeks", "months", "years").contains(unit)) {
-            throw ApiProblem.badRequest("Time unit not recognised. Use: days, weeks, months, years.");
+            throw ApiException.badRequest("Time unit not recognised. Use: days, weeks, months, years.");
         }
         return check(node, response, ControlPath.of("health", "checks", "certificate-expiration", within, unit));
     }

@@ -1,19 +1,19 @@
 package io.leveret.admin.node;
 
 import io.leveret.admin.cluster.BrokerCommands;
-import io.leveret.admin.cluster.CommandAnswer;
+import io.leveret.admin.cluster.CommandResponse;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.Mutation;
-import io.leveret.admin.history.Statistics;
+import io.leveret.admin.history.StatisticsSampler;
 import org.springframework.stereotype.Component;
 
 /** Drains and revives nodes and resets statistics, for the API and the management UI. */
 @Component
 class NodeActions {
     private final BrokerCommands commands;
-    private final Statistics statistics;
+    private final StatisticsSampler statistics;
 
-    NodeActions(BrokerCommands commands, Statistics statistics) {
+    NodeActions(BrokerCommands commands, StatisticsSampler statistics) {
         this.commands = commands;
         this.statistics = statistics;
     }
@@ -22,23 +22,23 @@ class NodeActions {
         return ControlPath.of("nodes", node, "maintenance");
     }
 
-    CommandAnswer drain(String node) {
+    CommandResponse drain(String node) {
         return commands.apply(Mutation.act("drain", subject(node), "PUT", maintenance(node), null));
     }
 
-    CommandAnswer revive(String node) {
+    CommandResponse revive(String node) {
         return commands.apply(Mutation.act("revive", subject(node), "DELETE", maintenance(node), null));
     }
 
-    CommandAnswer resetStatistics(String node) {
+    CommandResponse resetStatistics(String node) {
         return commands.apply(
                 Mutation.act("reset the statistics of", subject(node), "DELETE", ControlPath.of("reset", node), null));
     }
 
     /** Resets all nodes, and the charts that this admin keeps. */
-    CommandAnswer resetStatistics() {
+    CommandResponse resetStatistics() {
         Mutation.Subject all = new Mutation.Subject("statistics", "", "of all nodes", null);
-        CommandAnswer answer = commands.apply(Mutation.act("reset", all, "DELETE", ControlPath.of("reset"), null));
+        CommandResponse answer = commands.apply(Mutation.act("reset", all, "DELETE", ControlPath.of("reset"), null));
         statistics.forget();
         return answer;
     }

@@ -7,7 +7,7 @@ import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.api.Api;
-import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.admin.web.api.ApiException;
 import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.ListQuery;
 import io.leveret.admin.web.api.SampleWindows;
@@ -74,7 +74,7 @@ class NodeApi {
     }
 
     private NodeView find(ControlPath path) {
-        return ApiProblem.found(queries.find(path, NodeView.class));
+        return ApiException.found(queries.find(path, NodeView.class));
     }
 
     /** A node in the form that clients of the HTTP API expect, with the counters beside the other figures. */
@@ -113,7 +113,7 @@ class NodeApi {
         FeatureView flag = queries.list(ControlPath.of("feature-flags"), FeatureView.class).stream()
                 .filter(feature -> feature.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> ApiProblem.badRequest("there is no feature flag '" + name + "'"));
+                .orElseThrow(() -> ApiException.badRequest("there is no feature flag '" + name + "'"));
         return flag.state().equals("enabled")
                 ? ResponseEntity.noContent().build()
                 : ApiResponses.of(commands.apply(ClusterMutations.enableFeature(name)));

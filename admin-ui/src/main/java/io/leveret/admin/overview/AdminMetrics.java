@@ -1,6 +1,6 @@
 package io.leveret.admin.overview;
 
-import io.leveret.admin.security.OpenToAll;
+import io.leveret.admin.security.PublicEndpoint;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.config.MeterFilter;
@@ -43,7 +43,7 @@ class AdminMetrics {
         };
     }
 
-    @OpenToAll
+    @PublicEndpoint
     @GetMapping("/metrics")
     ResponseEntity<String> metrics() {
         return ResponseEntity.ok().contentType(TEXT_FORMAT).body(meters.scrape());

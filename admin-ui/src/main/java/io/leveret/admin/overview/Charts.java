@@ -2,8 +2,8 @@ package io.leveret.admin.overview;
 
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.history.Statistics;
 import io.leveret.admin.history.StatisticsSample.Sample;
+import io.leveret.admin.history.StatisticsSampler;
 import io.leveret.admin.web.chart.Chart;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.model.view.MessageStats;
@@ -36,10 +36,10 @@ class Charts {
     private static final int STEP_SECONDS_MIN = 5;
     private static final long RATE_MILLIS = 40_000;
 
-    private final Statistics statistics;
+    private final StatisticsSampler statistics;
     private final BrokerQueries queries;
 
-    Charts(Statistics statistics, BrokerQueries queries) {
+    Charts(StatisticsSampler statistics, BrokerQueries queries) {
         this.statistics = statistics;
         this.queries = queries;
     }

@@ -12,7 +12,7 @@ import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.chart.ObjectCharts;
-import io.leveret.admin.web.page.Alarms;
+import io.leveret.admin.web.page.AlarmBanners;
 import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.ListedQueue;
 import io.leveret.admin.web.page.Page;
@@ -118,7 +118,7 @@ class ClusterPage {
         String copies = query.value("copies");
         Predicate<QueueSafety> isLed = group -> leader.isEmpty() || group.isLedBy(leader);
         Predicate<QueueSafety> isPlaced = group -> copies.isEmpty()
-                || copies.equals(PlacementRow.Shape.of(group, nodes, clock).key());
+                || copies.equals(PlacementRow.Layout.of(group, nodes, clock).key());
         ListedQueue.Order order =
                 query.value("sort").equals("name") ? ListedQueue.Order.byName() : ListedQueue.Order.bySafety();
         TableList<ListedQueue> page = ListedQueue.page(groups, isLed.and(isPlaced), order, request);
@@ -219,7 +219,7 @@ class ClusterPage {
         model.addAttribute("row", new NodeRow(node));
         model.addAttribute("one", node);
         model.addAttribute("dead", node.isRunning() ? List.of() : dead(name, frame));
-        model.addAttribute("alarms", Alarms.ofNode(node, frame.cluster()));
+        model.addAttribute("alarms", AlarmBanners.ofNode(node, frame.cluster()));
         model.addAttribute("detail", new NodeDetail(node));
         model.addAttribute("past", ObjectCharts.of(queries, frame, MetricHistoryView.Kind.NODE, "", name));
         return "node/page";

@@ -47,7 +47,7 @@ public record NodeDetail(NodeView node) {
     public record Counter(String name, String total, String perSecond) {}
 
     /** A part of the memory. */
-    public record Part(String name, long bytes, String size) {}
+    public record MemoryCategory(String name, long bytes, String size) {}
 
     public List<Counter> counters() {
         CounterSet counters = node.counters();
@@ -68,22 +68,23 @@ public record NodeDetail(NodeView node) {
     }
 
     /** The largest first. */
-    public List<Part> memory() {
+    public List<MemoryCategory> memory() {
         Map<String, Object> memory = node.memory();
-        List<Part> parts = new ArrayList<>();
+        List<MemoryCategory> parts = new ArrayList<>();
         if (memory != null) {
             memory.forEach((name, bytes) -> {
                 if (bytes instanceof Number number) {
-                    parts.add(new Part(MEMORY.getOrDefault(name, name), number.longValue(), Formats.bytes(number)));
+                    parts.add(new MemoryCategory(
+                            MEMORY.getOrDefault(name, name), number.longValue(), Formats.bytes(number)));
                 }
             });
-            parts.sort(Comparator.comparingLong(Part::bytes).reversed());
+            parts.sort(Comparator.comparingLong(MemoryCategory::bytes).reversed());
         }
         return parts;
     }
 
     public long memoryMax() {
-        return memory().stream().mapToLong(Part::bytes).max().orElse(1);
+        return memory().stream().mapToLong(MemoryCategory::bytes).max().orElse(1);
     }
 
     /** Process, version, settings and folders. */

@@ -6,7 +6,7 @@ import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.history.History;
 import io.leveret.admin.safety.QueueSafety;
-import io.leveret.admin.web.page.Alarms;
+import io.leveret.admin.web.page.AlarmBanners;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Formats;
@@ -61,7 +61,7 @@ class OverviewPage {
         OverviewView overview = queries.get(ControlPath.of("overview").recent(), OverviewView.class);
         ClusterState cluster = frame.cluster();
         List<QueueSafety> queues = frame.judged(queueList.groups());
-        model.addAttribute("alarms", Alarms.of(cluster));
+        model.addAttribute("alarms", AlarmBanners.of(cluster));
         model.addAttribute("dead", DownNodeNotice.all(cluster, queues, clock));
         model.addAttribute("setAside", frame.isMonitoring() ? SetAsideNotice.all(cluster) : List.of());
         model.addAttribute("bridges", frame.isMonitoring() ? bridges() : List.of());

@@ -14,16 +14,16 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** All queues that have one verdict, and the same copies on the same nodes. A few such rows show a whole cluster. */
-public record PlacementRow(Shape shape, long count) {
+public record PlacementRow(Layout shape, long count) {
     private static final Comparator<PlacementRow> WORST_FIRST = Comparator.comparing(
                     (PlacementRow row) -> row.shape().verdict())
             .thenComparing(PlacementRow::count, Comparator.reverseOrder())
             .thenComparing(row -> row.shape().key());
 
     /** What the queues have in common. It has a cell for each node, without the progress of a single queue. */
-    public record Shape(Verdict verdict, List<RiskRow.Cell> cells) {
-        static Shape of(QueueSafety group, List<NodeView> nodes, Clock clock) {
-            return new Shape(
+    public record Layout(Verdict verdict, List<RiskRow.Cell> cells) {
+        static Layout of(QueueSafety group, List<NodeView> nodes, Clock clock) {
+            return new Layout(
                     group.verdict(),
                     nodes.stream()
                             .map(node -> RiskRow.cell(
@@ -41,9 +41,9 @@ public record PlacementRow(Shape shape, long count) {
     }
 
     static List<PlacementRow> of(List<QueueSafety> groups, List<NodeView> nodes, Clock clock) {
-        Map<Shape, Long> counts = groups.stream()
+        Map<Layout, Long> counts = groups.stream()
                 .collect(Collectors.groupingBy(
-                        group -> Shape.of(group, nodes, clock), Collectors.summingLong(QueueSafety::count)));
+                        group -> Layout.of(group, nodes, clock), Collectors.summingLong(QueueSafety::count)));
         return counts.entrySet().stream()
                 .map(each -> new PlacementRow(each.getKey(), each.getValue()))
                 .sorted(WORST_FIRST)

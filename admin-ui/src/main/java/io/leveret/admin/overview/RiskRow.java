@@ -1,8 +1,8 @@
 package io.leveret.admin.overview;
 
 import io.leveret.admin.safety.Advice;
-import io.leveret.admin.safety.CopyMark;
 import io.leveret.admin.safety.QueueSafety;
+import io.leveret.admin.safety.ReplicaBadge;
 import io.leveret.admin.web.page.ListedQueue;
 import io.leveret.admin.web.page.Pill;
 import io.leveret.admin.web.page.Verdicts;
@@ -28,7 +28,7 @@ public record RiskRow(String name, QueueSafety safety, List<Cell> cells) {
                 queue.name(),
                 safety,
                 nodes.stream()
-                        .map(node -> cell(safety, node, clock, CopyMark::words))
+                        .map(node -> cell(safety, node, clock, ReplicaBadge::words))
                         .toList());
     }
 
@@ -48,11 +48,11 @@ public record RiskRow(String name, QueueSafety safety, List<Cell> cells) {
         return Advice.of(safety);
     }
 
-    static Cell cell(QueueSafety safety, NodeView node, Clock clock, Function<CopyMark, String> words) {
+    static Cell cell(QueueSafety safety, NodeView node, Clock clock, Function<ReplicaBadge, String> words) {
         return safety.replicas().stream()
                 .filter(replica -> replica.node().equals(node.name()))
                 .findFirst()
-                .map(replica -> CopyMark.of(replica, safety.cluster(), clock))
+                .map(replica -> ReplicaBadge.of(replica, safety.cluster(), clock))
                 .map(mark -> new Cell(mark.kind(), mark.kind().equals("leader") ? "leads" : words.apply(mark)))
                 .orElse(new Cell("none", "no copy"));
     }

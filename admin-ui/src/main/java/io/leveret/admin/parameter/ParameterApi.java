@@ -8,7 +8,7 @@ import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.api.Api;
-import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.admin.web.api.ApiException;
 import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
@@ -57,7 +57,7 @@ class ParameterApi {
     @GetMapping("/parameters/{component}/{vhost}/{name}")
     Object parameter(
             @PathVariable String component, @PathVariable String vhost, @PathVariable String name, SignedInUser user) {
-        return ApiProblem.found(
+        return ApiException.found(
                 queries.find(path(component, vhost, name), ParameterView.class).filter(each -> isShown(each, user)));
     }
 
@@ -87,7 +87,7 @@ class ParameterApi {
 
     @GetMapping("/global-parameters/{name}")
     Object globalParameter(@PathVariable String name) {
-        return ApiProblem.found(queries.find(ControlPath.of("global-parameters", name), GlobalParameterView.class));
+        return ApiException.found(queries.find(ControlPath.of("global-parameters", name), GlobalParameterView.class));
     }
 
     @PutMapping("/global-parameters/{name}")

@@ -8,12 +8,12 @@ import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.api.Api;
-import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.admin.web.api.ApiException;
 import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.DryRun;
-import io.leveret.admin.web.api.HasDryRun;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
+import io.leveret.admin.web.api.SupportsDryRun;
 import io.leveret.admin.web.api.VhostFilter;
 import io.leveret.model.control.PolicyPreview;
 import io.leveret.model.view.PolicyView;
@@ -63,7 +63,7 @@ class PolicyApi {
 
     @PutMapping("/policies/{vhost}/{name}")
     @RequiresTag(Tag.POLICYMAKER)
-    @HasDryRun
+    @SupportsDryRun
     ResponseEntity<Object> save(
             @PathVariable String vhost,
             @PathVariable String name,
@@ -74,7 +74,7 @@ class PolicyApi {
 
     @DeleteMapping("/policies/{vhost}/{name}")
     @RequiresTag(Tag.POLICYMAKER)
-    @HasDryRun
+    @SupportsDryRun
     ResponseEntity<Object> delete(@PathVariable String vhost, @PathVariable String name, HttpServletRequest request) {
         return remove(POLICIES, "policy", vhost, name, request);
     }
@@ -97,7 +97,7 @@ class PolicyApi {
 
     @PutMapping("/operator-policies/{vhost}/{name}")
     @RequiresTag(Tag.ADMINISTRATOR)
-    @HasDryRun
+    @SupportsDryRun
     ResponseEntity<Object> saveOperatorPolicy(
             @PathVariable String vhost,
             @PathVariable String name,
@@ -108,7 +108,7 @@ class PolicyApi {
 
     @DeleteMapping("/operator-policies/{vhost}/{name}")
     @RequiresTag(Tag.ADMINISTRATOR)
-    @HasDryRun
+    @SupportsDryRun
     ResponseEntity<Object> deleteOperatorPolicy(
             @PathVariable String vhost, @PathVariable String name, HttpServletRequest request) {
         return remove(OPERATOR_POLICIES, "operator policy", vhost, name, request);
@@ -121,7 +121,7 @@ class PolicyApi {
 
     private Object one(String path, String vhost, String name, HttpServletRequest request) {
         return ListQuery.columns(
-                request, ApiProblem.found(queries.find(ControlPath.of(path, vhost, name), PolicyView.class)));
+                request, ApiException.found(queries.find(ControlPath.of(path, vhost, name), PolicyView.class)));
     }
 
     private ResponseEntity<Object> remove(

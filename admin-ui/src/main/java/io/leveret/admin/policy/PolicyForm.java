@@ -3,7 +3,7 @@ package io.leveret.admin.policy;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.web.form.DefinitionRow;
 import io.leveret.admin.web.form.KnownKeys;
-import io.leveret.admin.web.text.RefusalTexts;
+import io.leveret.admin.web.text.ErrorMessages;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.PolicyValidation;
 import io.leveret.model.view.PolicyView;
@@ -27,10 +27,10 @@ public record PolicyForm(
         String applyTo,
         String priority,
         List<DefinitionRow> rows,
-        List<Fault> faults) {
+        List<FieldError> faults) {
 
     /** An error message for a field. {@code field} is the id of the field's HTML element. */
-    public record Fault(String field, String sentence) {}
+    public record FieldError(String field, String sentence) {}
 
     static final String NAME_FIELD = "e-name";
     static final String PATTERN_FIELD = "e-pat";
@@ -139,14 +139,14 @@ public record PolicyForm(
 
     /** The form with all its errors. The checks are those of the API and the command line. */
     PolicyForm checked(boolean isOperator) {
-        List<Fault> found = new ArrayList<>();
+        List<FieldError> found = new ArrayList<>();
         if (name.isBlank()) {
-            found.add(new Fault(NAME_FIELD, "Name: a policy needs a name."));
+            found.add(new FieldError(NAME_FIELD, "Name: a policy needs a name."));
         }
         PolicyValidation.checkPolicyPattern(pattern)
-                .ifPresent(fault -> found.add(new Fault(PATTERN_FIELD, RefusalTexts.inWords(fault))));
+                .ifPresent(fault -> found.add(new FieldError(PATTERN_FIELD, ErrorMessages.inWords(fault))));
         if (!priority.matches("-?[0-9]{1,9}")) {
-            found.add(new Fault(PRIORITY_FIELD, "Priority: must be a whole number."));
+            found.add(new FieldError(PRIORITY_FIELD, "Priority: must be a whole number."));
         }
         List<DefinitionRow> checkedRows = new ArrayList<>();
         Map<String, Object> definition = new LinkedHashMap<>();
@@ -164,9 +164,9 @@ public record PolicyForm(
 
     /** The form with an error that only the cluster could find. */
     PolicyForm refused(BrokerRefusedException refused) {
-        List<Fault> all = new ArrayList<>(faults);
-        all.add(new Fault(
-                FIRST_VALUE_FIELD, RefusalTexts.inWords(refused.error().reason())));
+        List<FieldError> all = new ArrayList<>(faults);
+        all.add(new FieldError(
+                FIRST_VALUE_FIELD, ErrorMessages.inWords(refused.error().reason())));
         return new PolicyForm(vhost, name, pattern, applyTo, priority, rows, all);
     }
 
@@ -178,7 +178,7 @@ public record PolicyForm(
     public @Nullable String fault(String field) {
         return faults.stream()
                 .filter(fault -> fault.field().equals(field))
-                .map(Fault::sentence)
+                .map(FieldError::sentence)
                 .findFirst()
                 .orElse(null);
     }
@@ -207,7 +207,7 @@ public record PolicyForm(
             if (!row.isEmpty()) {
                 try {
                     definition.put(row.key(), row.parsed());
-                } catch (DefinitionRow.NotThisTypeException faulty) {
+                } catch (DefinitionRow.ValueTypeMismatchException faulty) {
                     throw new IllegalStateException("a form with faults has no body", faulty);
                 }
             }
@@ -221,7 +221,7 @@ public record PolicyForm(
     }
 
     private static DefinitionRow checkedRow(
-            DefinitionRow row, Map<String, Object> definition, List<Fault> found, int number) {
+            DefinitionRow row, Map<String, Object> definition, List<FieldError> found, int number) {
         String sentence = null;
         if (row.key().isBlank()) {
             sentence = "Row " + number + ": a value without a key.";
@@ -230,19 +230,19 @@ public record PolicyForm(
         } else {
             try {
                 definition.put(row.key(), row.parsed());
-            } catch (DefinitionRow.NotThisTypeException wrong) {
+            } catch (DefinitionRow.ValueTypeMismatchException wrong) {
                 sentence = wrong.getMessage();
             }
         }
         if (sentence == null) {
             return row;
         }
-        found.add(new Fault("e-v" + number, sentence));
+        found.add(new FieldError("e-v" + number, sentence));
         return row.withError(sentence);
     }
 
     /** Finds the row that an error message of the validation belongs to, by the key or value that it names. */
-    private static void addDefinitionFault(String sentence, List<DefinitionRow> rows, List<Fault> found) {
+    private static void addDefinitionFault(String sentence, List<DefinitionRow> rows, List<FieldError> found) {
         int best = 0;
         for (int i = 0; i < rows.size() && best == 0; i++) {
             DefinitionRow row = rows.get(i);
@@ -253,9 +253,9 @@ public record PolicyForm(
             best = !row.isEmpty() && sentence.contains(row.value()) ? i + 1 : best;
         }
         int number = Math.max(best, 1);
-        String words = RefusalTexts.inWords(sentence);
+        String words = ErrorMessages.inWords(sentence);
         rows.set(number - 1, rows.get(number - 1).withError(words));
-        found.add(new Fault("e-v" + number, words));
+        found.add(new FieldError("e-v" + number, words));
     }
 
     private PolicyForm withRows(List<DefinitionRow> changed) {

@@ -55,13 +55,13 @@ class PolicyPages {
     private final BrokerQueries queries;
     private final BrokerCommands commands;
     private final QueueList queueList;
-    private final PolicyDeletion deletion;
+    private final PolicyDeleter deletion;
 
     PolicyPages(BrokerQueries queries, BrokerCommands commands, QueueList queueList) {
         this.queueList = queueList;
         this.queries = queries;
         this.commands = commands;
-        this.deletion = new PolicyDeletion(queries, commands);
+        this.deletion = new PolicyDeleter(queries, commands);
     }
 
     @GetMapping("/" + KINDS)
@@ -78,7 +78,7 @@ class PolicyPages {
             NoAccessException.unlessVisible(frame.user(), in);
             form = PolicyForm.of(queries.get(ControlPath.of(path, in, edit), PolicyView.class));
         }
-        return page(new Shown(path, form, preview(path, form, frame)), frame, request, model);
+        return page(new EditorState(path, form, preview(path, form, frame)), frame, request, model);
     }
 
     @PostMapping("/" + KINDS)
@@ -108,7 +108,7 @@ class PolicyPages {
         String wanted = fields.getOrDefault("do", "");
         if (!wanted.equals("save") && !wanted.equals("confirm")) {
             model.addAttribute("focus", form.nextField());
-            return page(new Shown(path, form, preview(path, form, frame)), frame, request, model);
+            return page(new EditorState(path, form, preview(path, form, frame)), frame, request, model);
         }
         String agreed = wanted.equals("confirm") ? fields.getOrDefault("agreed", "") : "";
         return save(path, form, agreed, frame, request, model, flash);
@@ -126,18 +126,21 @@ class PolicyPages {
         PolicyForm form = given.checked(!path.equals(POLICIES));
         if (form.isFaulty()) {
             return page(
-                    new Shown(path, form, Preview.note("Correct the form to see a preview.")), frame, request, model);
+                    new EditorState(path, form, PreviewPanel.note("Correct the form to see a preview.")),
+                    frame,
+                    request,
+                    model);
         }
         PolicyPreview effects = null;
-        Preview preview;
+        PreviewPanel preview;
         try {
             effects = effects(path, form);
-            preview = Preview.of(effects, form.name(), frame.cluster());
+            preview = PreviewPanel.of(effects, form.name(), frame.cluster());
         } catch (BrokerRefusedException refused) {
-            preview = Preview.refused(refused);
+            preview = PreviewPanel.refused(refused);
             // The node would refuse the policy itself for the same reason.
             if (refused.status() == 400) {
-                return page(new Shown(path, form.refused(refused), preview), frame, request, model);
+                return page(new EditorState(path, form.refused(refused), preview), frame, request, model);
             }
         }
         PolicyConfirmation needed = PolicyConfirmation.of(form, effects);
@@ -145,15 +148,15 @@ class PolicyPages {
             model.addAttribute("confirm", preview.confirmation());
             model.addAttribute("agreed", needed.text());
             model.addAttribute("isAskedAgain", !agreed.isEmpty());
-            return page(new Shown(path, form, preview), frame, request, model);
+            return page(new EditorState(path, form, preview), frame, request, model);
         }
         try {
             ControlPath target = ControlPath.of(path, form.vhost(), form.name());
             commands.apply(Mutation.put(kind(path), form.vhost(), form.name(), target, form.body()));
         } catch (BrokerRefusedException refused) {
-            return page(new Shown(path, form.refused(refused), preview), frame, request, model);
+            return page(new EditorState(path, form.refused(refused), preview), frame, request, model);
         }
-        String shortfalls = effects == null ? "" : String.join(" ", Preview.shortfalls(effects));
+        String shortfalls = effects == null ? "" : String.join(" ", PreviewPanel.shortfalls(effects));
         flash.addFlashAttribute(
                 "done", ("Policy " + form.name() + " in " + form.vhost() + " is saved. " + shortfalls).strip());
         flash.addFlashAttribute("doneLink", Paths.history(kind(path), form.vhost(), form.name()));
@@ -161,9 +164,9 @@ class PolicyPages {
     }
 
     /** The form and the preview beside the list. */
-    private record Shown(String path, PolicyForm form, Preview preview) {}
+    private record EditorState(String path, PolicyForm form, PreviewPanel preview) {}
 
-    private String page(Shown shown, PageFrame frame, HttpServletRequest request, Model model) {
+    private String page(EditorState shown, PageFrame frame, HttpServletRequest request, Model model) {
         boolean isOperator = !shown.path().equals(POLICIES);
         List<PolicyUsage> usage =
                 isOperator ? List.of() : queries.list(ControlPath.of(POLICIES, "usage"), PolicyUsage.class);
@@ -188,18 +191,19 @@ class PolicyPages {
         return VIEW;
     }
 
-    private Preview preview(String path, PolicyForm form, PageFrame frame) {
+    private PreviewPanel preview(String path, PolicyForm form, PageFrame frame) {
         if (form.isUntouched()) {
-            return Preview.note("Fill in the form to see a preview.");
+            return PreviewPanel.note("Fill in the form to see a preview.");
         }
         PolicyForm checked = form.checked(!path.equals(POLICIES));
         if (checked.isFaulty()) {
-            return Preview.note("Not complete yet: " + checked.faults().get(0).sentence());
+            return PreviewPanel.note(
+                    "Not complete yet: " + checked.faults().get(0).sentence());
         }
         try {
-            return Preview.of(effects(path, form), form.name(), frame.cluster());
+            return PreviewPanel.of(effects(path, form), form.name(), frame.cluster());
         } catch (BrokerRefusedException refused) {
-            return Preview.refused(refused);
+            return PreviewPanel.refused(refused);
         }
     }
 
@@ -230,8 +234,8 @@ class PolicyPages {
         }
     }
 
-    private static PolicyDeletion.Target target(String path, PolicyForm form, String name) {
-        return new PolicyDeletion.Target(path, kind(path), form.vhost(), name);
+    private static PolicyDeleter.Target target(String path, PolicyForm form, String name) {
+        return new PolicyDeleter.Target(path, kind(path), form.vhost(), name);
     }
 
     private static String kind(String path) {

@@ -8,7 +8,7 @@ import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.api.Api;
-import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.admin.web.api.ApiException;
 import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
@@ -76,7 +76,7 @@ class QueueApi {
 
     @GetMapping("/queues/{vhost}/{name}")
     Object queue(@PathVariable String vhost, @PathVariable String name, HttpServletRequest request) {
-        JsonNode queue = ApiProblem.found(queries.find(
+        JsonNode queue = ApiException.found(queries.find(
                 SampleWindows.of(request, listPath(request, QueueMutations.path(vhost, name))), JsonNode.class));
         return ListQuery.columns(
                 request, QueueWithoutStatistics.isWanted(request) ? QueueWithoutStatistics.of(queue, request) : queue);
@@ -89,7 +89,7 @@ class QueueApi {
             @RequestBody(required = false) byte @Nullable [] body) {
         JsonBody queue = JsonBody.of(body);
         if (queue.bool("exclusive", false)) {
-            throw ApiProblem.badRequest("'exclusive' must be false: an exclusive queue belongs to a connection, "
+            throw ApiException.badRequest("'exclusive' must be false: an exclusive queue belongs to a connection, "
                     + "so only an AMQP client can declare one");
         }
         String node = queue.text("node", "");
@@ -131,11 +131,11 @@ class QueueApi {
         String ackMode = wanted.text("ackmode", "");
         String encoding = wanted.text("encoding", "");
         if (!ACK_MODES.contains(ackMode)) {
-            throw ApiProblem.badRequest("ackmode is one of ack_requeue_true, ack_requeue_false, reject_requeue_true, "
+            throw ApiException.badRequest("ackmode is one of ack_requeue_true, ack_requeue_false, reject_requeue_true, "
                     + "reject_requeue_false");
         }
         if (!encoding.equals("auto") && !encoding.equals("base64")) {
-            throw ApiProblem.badRequest("Unsupported encoding. Please use auto or base64.");
+            throw ApiException.badRequest("Unsupported encoding. Please use auto or base64.");
         }
         int count = wanted.integer("count", 0);
         FetchRequest request = new FetchRequest(
@@ -154,7 +154,7 @@ class QueueApi {
             @RequestBody(required = false) byte @Nullable [] body) {
         String action = JsonBody.of(body).require("action").text("action", "");
         if (!action.equals(QueueAction.SYNC) && !action.equals(QueueAction.CANCEL_SYNC)) {
-            throw ApiProblem.badRequest(List.of("unknown", action));
+            throw ApiException.badRequest(List.of("unknown", action));
         }
         return ApiResponses.of(commands.apply(QueueMutations.act(vhost, name, action)));
     }

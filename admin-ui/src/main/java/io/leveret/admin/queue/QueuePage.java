@@ -4,14 +4,14 @@ import io.leveret.admin.cluster.BindingMutations;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
-import io.leveret.admin.cluster.CommandAnswer;
+import io.leveret.admin.cluster.CommandResponse;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.chart.ObjectCharts;
-import io.leveret.admin.web.form.FormFaultException;
 import io.leveret.admin.web.form.FormMessage;
 import io.leveret.admin.web.form.FormPairs;
+import io.leveret.admin.web.form.InvalidFormFieldException;
 import io.leveret.admin.web.form.SubmittedForm;
 import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.NoAccessException;
@@ -103,7 +103,7 @@ class QueuePage {
                 case "delete" -> back = delete(vhost, name, fields, flash);
                 default -> flash.addFlashAttribute("refused", "There is no action “" + what + "”.");
             }
-        } catch (FormFaultException wrong) {
+        } catch (InvalidFormFieldException wrong) {
             form.refused(wrong).keep(flash);
         } catch (BrokerRefusedException refused) {
             flash.addFlashAttribute("refused", refused.error().reason());
@@ -119,7 +119,8 @@ class QueuePage {
         model.addAttribute(
                 "copies",
                 row.copies().stream()
-                        .map(copy -> new CopyRow(copy, row.safety().messagesOn().contains(copy.node())))
+                        .map(copy ->
+                                new ReplicaRow(copy, row.safety().messagesOn().contains(copy.node())))
                         .toList());
         model.addAttribute(
                 "effective",
@@ -150,7 +151,7 @@ class QueuePage {
     }
 
     private void publish(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {
-        CommandAnswer answer = commands.apply(QueueMutations.publish(vhost, name, FormMessage.of(fields, name)));
+        CommandResponse answer = commands.apply(QueueMutations.publish(vhost, name, FormMessage.of(fields, name)));
         JsonNode outcome = Json.parse(answer.body());
         if (!outcome.path("routed").asBoolean(false)) {
             flash.addFlashAttribute("refused", "The message was routed to no queue.");
@@ -172,7 +173,7 @@ class QueuePage {
         if (!mode.endsWith("_requeue_true")) {
             beforeRemoving(vhost, name, mode, wanted).askUnlessConfirmed(fields);
         }
-        CommandAnswer answer = commands.apply(QueueMutations.fetch(vhost, name, request));
+        CommandResponse answer = commands.apply(QueueMutations.fetch(vhost, name, request));
         List<FetchedRow> messages = FetchedRow.all(answer.body());
         flash.addFlashAttribute("messages", messages);
     }

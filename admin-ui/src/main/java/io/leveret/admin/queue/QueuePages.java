@@ -5,9 +5,9 @@ import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.safety.QueueSafety;
-import io.leveret.admin.web.form.FormFaultException;
+import io.leveret.admin.web.form.InvalidFormFieldException;
 import io.leveret.admin.web.form.SubmittedForm;
-import io.leveret.admin.web.page.ColumnChoice;
+import io.leveret.admin.web.page.ColumnSelection;
 import io.leveret.admin.web.page.ListedQueue;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
@@ -53,21 +53,21 @@ class QueuePages {
             "deliver", QueueMeasure.DELIVER_RATE,
             "ack", QueueMeasure.ACK_RATE);
 
-    private static final List<ColumnChoice.Column> OFFERED = List.of(
-            ColumnChoice.usual("features", "Features"),
-            ColumnChoice.usual("leader", "Leader"),
-            ColumnChoice.usual("mirrors", "Mirrors"),
-            ColumnChoice.usual("safety", "Safety"),
-            ColumnChoice.usual("state", "State"),
-            ColumnChoice.usual("consumers", "Consumers"),
-            ColumnChoice.usual("ready", "Ready"),
-            ColumnChoice.usual("unacked", "Unacked"),
-            ColumnChoice.usual("total", "Total"),
-            ColumnChoice.extra("bytes", "Size"),
-            ColumnChoice.extra("memory", "Memory"),
-            ColumnChoice.usual("in", "Incoming /s"),
-            ColumnChoice.usual("deliver", "Deliver /s"),
-            ColumnChoice.usual("ack", "Ack /s"));
+    private static final List<ColumnSelection.Column> OFFERED = List.of(
+            ColumnSelection.usual("features", "Features"),
+            ColumnSelection.usual("leader", "Leader"),
+            ColumnSelection.usual("mirrors", "Mirrors"),
+            ColumnSelection.usual("safety", "Safety"),
+            ColumnSelection.usual("state", "State"),
+            ColumnSelection.usual("consumers", "Consumers"),
+            ColumnSelection.usual("ready", "Ready"),
+            ColumnSelection.usual("unacked", "Unacked"),
+            ColumnSelection.usual("total", "Total"),
+            ColumnSelection.extra("bytes", "Size"),
+            ColumnSelection.extra("memory", "Memory"),
+            ColumnSelection.usual("in", "Incoming /s"),
+            ColumnSelection.usual("deliver", "Deliver /s"),
+            ColumnSelection.usual("ack", "Ack /s"));
 
     private final BrokerCommands commands;
     private final QueueList queueList;
@@ -81,7 +81,7 @@ class QueuePages {
     }
 
     /** A link that filters the list, with the number of matching queues. */
-    record Quick(Pill pill, String link, boolean isCurrent) {}
+    record QuickFilter(Pill pill, String link, boolean isCurrent) {}
 
     @GetMapping("/queues")
     String list(@ModelAttribute("frame") PageFrame frame, HttpServletRequest request, Model model) {
@@ -94,9 +94,9 @@ class QueuePages {
                 .stream()
                 .map(queue -> new QueueRow(QueueSafety.of(queue, frame.cluster()), clock))
                 .toList();
-        ColumnChoice columns = ColumnChoice.of("queues", OFFERED, request);
+        ColumnSelection columns = ColumnSelection.of("queues", OFFERED, request);
         model.addAttribute("list", page.withRows(rows));
-        model.addAttribute("rowsHtml", QueueTable.rows(rows, columns, frame.isWithVhosts()));
+        model.addAttribute("rowsHtml", QueueTableRenderer.rows(rows, columns, frame.isWithVhosts()));
         model.addAttribute("quick", quick(groups, frame.cluster(), request));
         model.addAttribute(
                 "nodeNames",
@@ -134,7 +134,7 @@ class QueuePages {
             flash.addFlashAttribute(
                     "done", isNew ? "Queue " + name + " is declared." : "Queue " + name + " already exists.");
             return "redirect:" + Paths.queue(in, name);
-        } catch (FormFaultException wrong) {
+        } catch (InvalidFormFieldException wrong) {
             form.refused(wrong).keep(flash);
         } catch (BrokerRefusedException refused) {
             form.refused(refused).keep(flash);
@@ -142,10 +142,10 @@ class QueuePages {
         return "redirect:/queues";
     }
 
-    private static List<Quick> quick(List<QueueSafety> groups, ClusterState cluster, HttpServletRequest request) {
-        List<Quick> quick = new ArrayList<>();
+    private static List<QuickFilter> quick(List<QueueSafety> groups, ClusterState cluster, HttpServletRequest request) {
+        List<QuickFilter> quick = new ArrayList<>();
         String now = PageQuery.text(PageQuery.of(request).without("sort dir page page_size"));
-        quick.add(new Quick(
+        quick.add(new QuickFilter(
                 Pill.of(
                         "",
                         "All "
@@ -171,7 +171,7 @@ class QueuePages {
                 leaders.merge(leader, (long) group.count(), Long::sum);
             }
         }
-        leaders.forEach((node, count) -> quick.add(new Quick(
+        leaders.forEach((node, count) -> quick.add(new QuickFilter(
                 new Pill("leader", cluster.shortName(node) + " leads " + Formats.number(count), node),
                 "?leader=" + PercentEncoding.encode(node),
                 now.equals("leader=" + PercentEncoding.encode(node)))));
@@ -179,14 +179,15 @@ class QueuePages {
     }
 
     private static void addQuick(
-            List<Quick> quick, String now, List<QueueSafety> groups, String kind, String text, String query) {
+            List<QuickFilter> quick, String now, List<QueueSafety> groups, String kind, String text, String query) {
         String[] pair = query.split("=", -1);
         long count = groups.stream()
                 .filter(group -> passesQuick(group, Map.of(pair[0], pair[1])))
                 .mapToLong(QueueSafety::count)
                 .sum();
         if (count > 0 || now.equals(query)) {
-            quick.add(new Quick(Pill.of(kind, text + " " + Formats.number(count)), "?" + query, now.equals(query)));
+            quick.add(
+                    new QuickFilter(Pill.of(kind, text + " " + Formats.number(count)), "?" + query, now.equals(query)));
         }
     }
 

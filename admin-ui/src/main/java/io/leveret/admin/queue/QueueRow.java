@@ -1,8 +1,8 @@
 package io.leveret.admin.queue;
 
 import io.leveret.admin.safety.Advice;
-import io.leveret.admin.safety.CopyMark;
 import io.leveret.admin.safety.QueueSafety;
+import io.leveret.admin.safety.ReplicaBadge;
 import io.leveret.admin.web.page.Pill;
 import io.leveret.admin.web.page.Verdicts;
 import io.leveret.admin.web.text.Formats;
@@ -27,14 +27,14 @@ public record QueueRow(QueueSafety safety, Clock clock) {
     public record Feature(String text, String title) {}
 
     /** A number in a cell. Zero is muted, and an unknown number is a dash. */
-    public record Figure(String text, String css) {
-        static Figure of(@Nullable Long value) {
-            return new Figure(Formats.number(value), Objects.equals(value, 0L) ? "num zero" : "num");
+    public record NumericCell(String text, String css) {
+        static NumericCell of(@Nullable Long value) {
+            return new NumericCell(Formats.number(value), Objects.equals(value, 0L) ? "num zero" : "num");
         }
 
-        static Figure rate(@Nullable MessageStats stats, MessageStats.Counter counter) {
+        static NumericCell rate(@Nullable MessageStats stats, MessageStats.Counter counter) {
             double rate = stats == null ? 0 : stats.perSecond(counter);
-            return new Figure(Formats.rate(rate), rate == 0 ? "num zero" : "num");
+            return new NumericCell(Formats.rate(rate), rate == 0 ? "num zero" : "num");
         }
     }
 
@@ -99,20 +99,20 @@ public record QueueRow(QueueSafety safety, Clock clock) {
         return features;
     }
 
-    public @Nullable CopyMark leader() {
+    public @Nullable ReplicaBadge leader() {
         ReplicaView leader = safety.leader();
-        return leader == null ? null : CopyMark.of(leader, safety.cluster(), clock);
+        return leader == null ? null : ReplicaBadge.of(leader, safety.cluster(), clock);
     }
 
-    public List<CopyMark> mirrors() {
+    public List<ReplicaBadge> mirrors() {
         return safety.mirrors().stream()
-                .map(mirror -> CopyMark.of(mirror, safety.cluster(), clock))
+                .map(mirror -> ReplicaBadge.of(mirror, safety.cluster(), clock))
                 .toList();
     }
 
-    public List<CopyMark> copies() {
+    public List<ReplicaBadge> copies() {
         return safety.replicas().stream()
-                .map(replica -> CopyMark.of(replica, safety.cluster(), clock))
+                .map(replica -> ReplicaBadge.of(replica, safety.cluster(), clock))
                 .toList();
     }
 
@@ -179,31 +179,31 @@ public record QueueRow(QueueSafety safety, Clock clock) {
         return Pill.of("flow".equals(state) ? "warn" : "", state == null ? Formats.UNKNOWN : state);
     }
 
-    public Figure ready() {
+    public NumericCell ready() {
         QueueFigures figures = queue().figures();
-        return Figure.of(figures == null ? null : figures.ready());
+        return NumericCell.of(figures == null ? null : figures.ready());
     }
 
-    public Figure unacked() {
+    public NumericCell unacked() {
         QueueFigures figures = queue().figures();
-        return Figure.of(figures == null ? null : figures.unacked());
+        return NumericCell.of(figures == null ? null : figures.unacked());
     }
 
-    public Figure total() {
+    public NumericCell total() {
         QueueFigures figures = queue().figures();
-        return Figure.of(figures == null ? null : figures.messages());
+        return NumericCell.of(figures == null ? null : figures.messages());
     }
 
-    public Figure incoming() {
-        return Figure.rate(queue().messageStats(), MessageStats.Counter.PUBLISH);
+    public NumericCell incoming() {
+        return NumericCell.rate(queue().messageStats(), MessageStats.Counter.PUBLISH);
     }
 
-    public Figure delivered() {
-        return Figure.rate(queue().messageStats(), MessageStats.Counter.DELIVER_GET);
+    public NumericCell delivered() {
+        return NumericCell.rate(queue().messageStats(), MessageStats.Counter.DELIVER_GET);
     }
 
-    public Figure acked() {
-        return Figure.rate(queue().messageStats(), MessageStats.Counter.ACK);
+    public NumericCell acked() {
+        return NumericCell.rate(queue().messageStats(), MessageStats.Counter.ACK);
     }
 
     public String consumers() {

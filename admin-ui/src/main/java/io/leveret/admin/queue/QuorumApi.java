@@ -2,7 +2,7 @@ package io.leveret.admin.queue;
 
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.web.api.Api;
-import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.admin.web.api.ApiException;
 import io.leveret.model.view.QueueView;
 import io.leveret.model.view.ReplicaView;
 import io.leveret.model.view.ReplicationView;
@@ -25,7 +25,7 @@ class QuorumApi {
     @GetMapping("/queues/quorum/{vhost}/{name}/status")
     ResponseEntity<Object> status(@PathVariable String vhost, @PathVariable String name) {
         QueueView queue =
-                ApiProblem.found(queries.find(QueueMutations.path(vhost, name).withoutStatistics(), QueueView.class));
+                ApiException.found(queries.find(QueueMutations.path(vhost, name).withoutStatistics(), QueueView.class));
         ReplicationView replication = queue.replication();
         if (replication == null || !queue.type().equals("quorum")) {
             return ResponseEntity.status(503).body(Map.of("status", "failed", "reason", "classic_queue_not_supported"));
@@ -45,8 +45,8 @@ class QuorumApi {
         throw placedByCluster();
     }
 
-    private static ApiProblem placedByCluster() {
-        return ApiProblem.badRequest(
+    private static ApiException placedByCluster() {
+        return ApiException.badRequest(
                 "the cluster places the members of a quorum queue itself. To empty a node, run forget_cluster_node; to move its leaders, drain it");
     }
 }

@@ -3,7 +3,7 @@ package io.leveret.admin.security;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a browser keeps of a login by LDAP, HTTP or OAuth 2. It gives no rights: {@link ExternalLogins#current} asks a node for
+ * What a browser keeps of a login by LDAP, HTTP or OAuth 2. It gives no rights: {@link ExternalLoginManager#current} asks a node for
  * those at each request.
  *
  * @param identity as in {@link SignedInUser}

@@ -56,9 +56,9 @@ final class LoginCookie extends TokenBasedRememberMeServices {
 
     /** Removes an internal user's login from the browser. Its session may be at another admin, which this one cannot end. */
     static void forget(HttpServletRequest request, HttpServletResponse response) {
-        response.addCookie(SealedCookie.cookie(NAME, "", request));
+        response.addCookie(EncryptedCookie.cookie(NAME, "", request));
         ServletContext context = request.getServletContext();
-        Cookie session = SealedCookie.cookie(context.getSessionCookieConfig().getName(), "", request);
+        Cookie session = EncryptedCookie.cookie(context.getSessionCookieConfig().getName(), "", request);
         // Tomcat does not know a prefix that a proxy has removed.
         session.setPath(context.getContextPath().isEmpty() ? "/" : context.getContextPath());
         response.addCookie(session);

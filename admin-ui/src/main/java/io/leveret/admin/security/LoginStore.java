@@ -19,13 +19,13 @@ import org.springframework.stereotype.Component;
  */
 @Component
 class LoginStore extends HttpSessionSecurityContextRepository {
-    private final SealedCookie<ExternalLogin> cookie;
+    private final EncryptedCookie<ExternalLogin> cookie;
 
     LoginStore(ClusterSettings cluster, Clock clock) {
-        cookie = new SealedCookie<>("leveret-ticket", ExternalLogin.class, cluster.sharedSecret(), clock);
+        cookie = new EncryptedCookie<>("leveret-ticket", ExternalLogin.class, cluster.sharedSecret(), clock);
     }
 
-    private record Found(SecurityContext context) implements DeferredSecurityContext {
+    private record LoadedContext(SecurityContext context) implements DeferredSecurityContext {
         @Override
         public SecurityContext get() {
             return context;
@@ -44,7 +44,8 @@ class LoginStore extends HttpSessionSecurityContextRepository {
     @Override
     public DeferredSecurityContext loadDeferredContext(HttpServletRequest request) {
         return cookie.read(request)
-                .<DeferredSecurityContext>map(login -> new Found(new SecurityContextImpl(authentication(login))))
+                .<DeferredSecurityContext>map(
+                        login -> new LoadedContext(new SecurityContextImpl(authentication(login))))
                 .orElseGet(() -> super.loadDeferredContext(request));
     }
 

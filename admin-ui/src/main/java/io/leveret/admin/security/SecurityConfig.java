@@ -28,7 +28,7 @@ import org.springframework.security.web.firewall.HttpFirewall;
 import org.springframework.security.web.firewall.StrictHttpFirewall;
 
 /**
- * Configures authentication. Requests to the HTTP API have a password or a token each (see {@code ApiAccess}); the management UI has
+ * Configures authentication. Requests to the HTTP API have a password or a token each (see {@code ApiAccessInterceptor}); the management UI has
  * a login form or single sign-on. The cluster checks the passwords and tokens, and the admin stores no users.
  */
 @Configuration(proxyBeanMethods = false)
@@ -41,13 +41,13 @@ class SecurityConfig {
     private static final Duration BODY_PATIENCE = Duration.ofSeconds(10);
 
     @Bean
-    BodyMemory bodyMemory() {
-        return new BodyMemory(Runtime.getRuntime().maxMemory(), BODY_PATIENCE);
+    RequestBodyLimiter bodyMemory() {
+        return new RequestBodyLimiter(Runtime.getRuntime().maxMemory(), BODY_PATIENCE);
     }
 
     @Bean
     HttpSessionListener sessionLimit() {
-        return new SessionLimit(SESSIONS_MAX);
+        return new SessionLimiter(SESSIONS_MAX);
     }
 
     @Bean
@@ -73,9 +73,9 @@ class SecurityConfig {
             HttpSecurity http,
             LoginStore store,
             LoginCookie loginCookie,
-            LoginFailures failures,
-            Logout logout,
-            BodyMemory memory)
+            LoginFailureCookie failures,
+            LogoutRedirectHandler logout,
+            RequestBodyLimiter memory)
             throws Exception {
         http.authorizeHttpRequests(paths -> paths.requestMatchers(
                                 "/login",
@@ -91,11 +91,11 @@ class SecurityConfig {
                         .anyRequest()
                         .authenticated())
                 .securityContext(context -> context.securityContextRepository(store))
-                .addFilterBefore(new LargeForms(memory, loginCookie), CsrfFilter.class)
+                .addFilterBefore(new LargeFormFilter(memory, loginCookie), CsrfFilter.class)
                 // There is no session before a login, so that strangers take no memory.
-                .requestCache(cache -> cache.requestCache(WantedPage.CACHE))
+                .requestCache(cache -> cache.requestCache(SavedRequestCookie.CACHE))
                 .formLogin(form -> form.loginPage("/login")
-                        .successHandler((request, response, login) -> WantedPage.redirect(request, response))
+                        .successHandler((request, response, login) -> SavedRequestCookie.redirect(request, response))
                         .failureHandler((request, response, why) -> refuse(request, response, why, failures)))
                 .rememberMe(login -> login.rememberMeServices(loginCookie))
                 .csrf(SecurityConfig::keepTokenInCookie)
@@ -115,7 +115,7 @@ class SecurityConfig {
             HttpServletRequest request,
             HttpServletResponse response,
             AuthenticationException why,
-            LoginFailures failures)
+            LoginFailureCookie failures)
             throws IOException {
         if (why instanceof LoginFailedException) {
             failures.show(String.valueOf(why.getMessage()), request, response);

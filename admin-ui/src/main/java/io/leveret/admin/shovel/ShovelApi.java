@@ -7,7 +7,7 @@ import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.api.Api;
-import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.admin.web.api.ApiException;
 import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.ListQuery;
 import io.leveret.admin.web.api.VhostFilter;
@@ -46,7 +46,7 @@ class ShovelApi {
     @GetMapping("/shovels/vhost/{vhost}/{name}")
     @RequiresTag(Tag.MONITORING)
     Object shovel(@PathVariable String vhost, @PathVariable String name) {
-        return ApiProblem.found(queries.list(ControlPath.of("shovels", vhost), ShovelView.class).stream()
+        return ApiException.found(queries.list(ControlPath.of("shovels", vhost), ShovelView.class).stream()
                 .filter(each -> each.name().equals(name))
                 .findFirst());
     }

@@ -57,8 +57,8 @@ public final class OidcClient {
     private final Semaphore logins = new Semaphore(LOGINS_MAX);
     private final SsoSettings settings;
     private final Supplier<RestClient> http;
-    private final SharedCalls<Provider> discoveries;
-    private final SharedCalls<Optional<Tokens>> renewals;
+    private final CallCoalescer<IdentityProvider> discoveries;
+    private final CallCoalescer<Optional<Tokens>> renewals;
 
     /** Where the browser must go, and what its return is checked against. */
     public record Redirect(String url, PendingLogin pending) {}
@@ -66,12 +66,12 @@ public final class OidcClient {
     public OidcClient(SsoSettings settings, Clock clock) {
         this.settings = settings;
         this.http = SingletonSupplier.of(() -> ProviderHttp.client(settings.authorities()))::obtain;
-        this.discoveries = new SharedCalls<>(DISCOVERY_KEPT, clock);
-        this.renewals = new SharedCalls<>(RENEWAL_KEPT, clock);
+        this.discoveries = new CallCoalescer<>(DISCOVERY_KEPT, clock);
+        this.renewals = new CallCoalescer<>(RENEWAL_KEPT, clock);
     }
 
-    private Provider provider() {
-        return discoveries.get("", () -> Provider.discover(settings, http.get()));
+    private IdentityProvider provider() {
+        return discoveries.get("", () -> IdentityProvider.discover(settings, http.get()));
     }
 
     private <T> T limited(Supplier<T> step) {
@@ -92,7 +92,7 @@ public final class OidcClient {
      * @param asksAgain whether the provider must ask for the user, even if it has a session
      */
     public Redirect begin(HttpServletRequest request, String redirectUri, boolean hasResource, boolean asksAgain) {
-        Provider provider = limited(this::provider);
+        IdentityProvider provider = limited(this::provider);
         ClientRegistration registration = provider.registration();
         boolean namesResource = hasResource && !provider.isEntra();
         DefaultOAuth2AuthorizationRequestResolver resolver =
@@ -126,7 +126,7 @@ public final class OidcClient {
     }
 
     private Tokens redeemed(PendingLogin pending, String code) {
-        Provider provider = provider();
+        IdentityProvider provider = provider();
         RestClientAuthorizationCodeTokenResponseClient client = new RestClientAuthorizationCodeTokenResponseClient();
         client.setRestClient(provider.tokenHttp(pending.redirectUri()));
         OidcAuthorizationCodeAuthenticationProvider flow = new OidcAuthorizationCodeAuthenticationProvider(
@@ -188,7 +188,7 @@ public final class OidcClient {
     }
 
     private Tokens refreshed(String refreshToken, String adminUrl) {
-        Provider provider = provider();
+        IdentityProvider provider = provider();
         RestClientRefreshTokenTokenResponseClient client = new RestClientRefreshTokenTokenResponseClient();
         client.setRestClient(provider.tokenHttp(adminUrl));
         // Spring demands the old access token, but does not send it.

@@ -82,7 +82,8 @@ final class ProviderHttp {
             if (bytes.length > BODY_BYTES_MAX) {
                 throw failed("the response from " + request.getURI() + " exceeds the limit of 1 MiB");
             }
-            return new Read(response.getStatusCode(), response.getHeaders(), new ByteArrayInputStream(bytes));
+            return new BufferedResponse(
+                    response.getStatusCode(), response.getHeaders(), new ByteArrayInputStream(bytes));
         } catch (IOException e) {
             throw failed(Causes.requestFailed(request.getURI(), TIMEOUT, e));
         }
@@ -93,7 +94,8 @@ final class ProviderHttp {
     }
 
     /** A response that is in memory. */
-    private record Read(HttpStatusCode status, HttpHeaders headers, InputStream body) implements ClientHttpResponse {
+    private record BufferedResponse(HttpStatusCode status, HttpHeaders headers, InputStream body)
+            implements ClientHttpResponse {
         @Override
         public HttpStatusCode getStatusCode() {
             return status;

@@ -6,7 +6,7 @@ import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.api.Api;
-import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.admin.web.api.ApiException;
 import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
@@ -41,7 +41,7 @@ class PermissionApi {
 
     @GetMapping("/permissions/{vhost}/{user}")
     Object permission(@PathVariable String vhost, @PathVariable String user) {
-        return ApiProblem.found(queries.find(ControlPath.of("permissions", vhost, user), PermissionView.class));
+        return ApiException.found(queries.find(ControlPath.of("permissions", vhost, user), PermissionView.class));
     }
 
     @PutMapping("/permissions/{vhost}/{user}")

@@ -9,8 +9,8 @@ import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.api.Api;
-import io.leveret.admin.web.api.ApiAccess;
-import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.admin.web.api.ApiAccessInterceptor;
+import io.leveret.admin.web.api.ApiException;
 import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
@@ -87,7 +87,7 @@ class UserApi {
     @GetMapping("/users/{name}")
     @RequiresTag(Tag.ADMINISTRATOR)
     Object user(@PathVariable String name, HttpServletRequest request) {
-        return ListQuery.columns(request, ApiProblem.found(queries.find(UserMutations.path(name), UserView.class)));
+        return ListQuery.columns(request, ApiException.found(queries.find(UserMutations.path(name), UserView.class)));
     }
 
     @PutMapping("/users/{name}")
@@ -95,14 +95,14 @@ class UserApi {
     ResponseEntity<Object> save(@PathVariable String name, @RequestBody(required = false) byte @Nullable [] body) {
         JsonBody user = JsonBody.of(body);
         if (!user.has("tags") && !user.has("administrator")) {
-            throw ApiProblem.badRequest("tags_not_present");
+            throw ApiException.badRequest("tags_not_present");
         }
         if (user.has("password") && user.has("password_hash")) {
-            throw ApiProblem.badRequest("both_password_and_password_hash_are_provided");
+            throw ApiException.badRequest("both_password_and_password_hash_are_provided");
         }
         for (String key : List.of("password", "password_hash")) {
             if (user.fields().containsKey(key) && !user.has(key)) {
-                throw ApiProblem.badRequest(
+                throw ApiException.badRequest(
                         "'" + key + "' must not be null; a user without a password has neither of the two fields");
             }
         }
@@ -124,7 +124,7 @@ class UserApi {
 
     private String existing(String vhost) {
         if (queries.find(ControlPath.of("vhosts", vhost), VhostView.class).isEmpty()) {
-            throw ApiProblem.badRequest(List.of("no_such_vhost", vhost));
+            throw ApiException.badRequest(List.of("no_such_vhost", vhost));
         }
         return vhost;
     }
@@ -156,7 +156,7 @@ class UserApi {
     @GetMapping("/user-limits/{name}")
     Object limits(@PathVariable String name, SignedInUser user) {
         if (!user.isAdministrator() && !user.owns(name)) {
-            throw ApiAccess.denied("Not administrator user");
+            throw ApiAccessInterceptor.denied("Not administrator user");
         }
         return queries.list(ControlPath.of("user-limits", name), UserLimitsView.class);
     }

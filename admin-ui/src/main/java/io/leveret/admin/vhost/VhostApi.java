@@ -8,7 +8,7 @@ import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.api.Api;
-import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.admin.web.api.ApiException;
 import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
@@ -51,7 +51,7 @@ class VhostApi {
     @GetMapping("/vhosts/{vhost}")
     Object vhost(@PathVariable String vhost, HttpServletRequest request) {
         ControlPath path = SampleWindows.of(request, VhostMutations.path(vhost));
-        return ListQuery.columns(request, ApiProblem.found(queries.find(path, VhostView.class)));
+        return ListQuery.columns(request, ApiException.found(queries.find(path, VhostView.class)));
     }
 
     @PutMapping("/vhosts/{vhost}")
@@ -77,9 +77,9 @@ class VhostApi {
     @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> start(@PathVariable String vhost, @PathVariable String node) {
         VhostView view =
-                ApiProblem.found(queries.find(VhostMutations.path(vhost).withoutStatistics(), VhostView.class));
+                ApiException.found(queries.find(VhostMutations.path(vhost).withoutStatistics(), VhostView.class));
         if (!view.clusterState().containsKey(node)) {
-            throw ApiProblem.badRequest("Request to node " + node + " failed with nodedown");
+            throw ApiException.badRequest("Request to node " + node + " failed with nodedown");
         }
         return ResponseEntity.noContent().build();
     }

@@ -29,7 +29,7 @@ public class PathPrefix {
             @Override
             public Object postProcessBeforeInitialization(Object bean, String name) {
                 if (bean instanceof TemplateEngine engine) {
-                    PrefixedLinks.addTo(engine);
+                    LinkPrefixHandler.addTo(engine);
                 }
                 return bean;
             }
@@ -42,7 +42,7 @@ public class PathPrefix {
             @Value("${server.servlet.context-path:}") String prefix) {
         return factory -> {
             if (!prefix.isEmpty()) {
-                factory.addEngineValves(new Rewrites("""
+                factory.addEngineValves(new RewriteRulesValve("""
                         RewriteRule ^/$ %1$s/ [R=301,L]
                         RewriteRule ^(/actuator/health[/a-z]*)$ %1$s$1 [L]
                         """.formatted(prefix)));
@@ -51,10 +51,10 @@ public class PathPrefix {
     }
 
     /** Tomcat takes rules only once the valve has started. */
-    private static final class Rewrites extends RewriteValve {
+    private static final class RewriteRulesValve extends RewriteValve {
         private final String text;
 
-        Rewrites(String text) {
+        RewriteRulesValve(String text) {
             this.text = text;
         }
 
@@ -79,7 +79,7 @@ public class PathPrefix {
             // A proxy that leaves the configured prefix in the path may name it all the same.
             boolean isRemoved =
                     VALID.matcher(prefix).matches() && http.getContextPath().isEmpty();
-            chain.doFilter(isRemoved ? new Prefixed(http, prefix) : request, response);
+            chain.doFilter(isRemoved ? new PrefixedRequest(http, prefix) : request, response);
         });
         filter.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ERROR);
         filter.setOrder(Ordered.HIGHEST_PRECEDENCE);
@@ -87,10 +87,10 @@ public class PathPrefix {
     }
 
     /** The request as the browser has sent it. */
-    private static final class Prefixed extends HttpServletRequestWrapper {
+    private static final class PrefixedRequest extends HttpServletRequestWrapper {
         private final String prefix;
 
-        Prefixed(HttpServletRequest request, String prefix) {
+        PrefixedRequest(HttpServletRequest request, String prefix) {
             super(request);
             this.prefix = prefix;
         }

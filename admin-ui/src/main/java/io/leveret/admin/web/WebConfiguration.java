@@ -1,10 +1,10 @@
 package io.leveret.admin.web;
 
-import io.leveret.admin.security.BodyMemory;
-import io.leveret.admin.web.api.ApiAccess;
-import io.leveret.admin.web.api.JsonRequests;
-import io.leveret.admin.web.page.FragmentRendering;
-import io.leveret.admin.web.page.PageAccess;
+import io.leveret.admin.security.RequestBodyLimiter;
+import io.leveret.admin.web.api.ApiAccessInterceptor;
+import io.leveret.admin.web.api.JsonRequestFilter;
+import io.leveret.admin.web.page.FragmentInterceptor;
+import io.leveret.admin.web.page.PageAccessInterceptor;
 import java.util.List;
 import org.apache.tomcat.util.buf.EncodedSolidusHandling;
 import org.springframework.beans.factory.annotation.Value;
@@ -33,18 +33,18 @@ class WebConfiguration {
 
     @Bean
     WebServerFactoryCustomizer<TomcatServletWebServerFactory> reasonPhrases() {
-        return factory -> factory.setProtocol(ReasonPhrases.class.getName());
+        return factory -> factory.setProtocol(ReasonPhraseProtocol.class.getName());
     }
 
     @Bean
     WebServerFactoryCustomizer<TomcatServletWebServerFactory> forwardedRequests(
             @Value("${LEVERET_ADMIN_TRUSTED_PROXIES:}") String proxies) {
-        return factory -> factory.addEngineValves(new ForwardedRequests(new TrustedProxies(proxies)));
+        return factory -> factory.addEngineValves(new ForwardedHeaderValve(new TrustedProxies(proxies)));
     }
 
     @Bean
     WebServerFactoryCustomizer<TomcatServletWebServerFactory> headerLimit() {
-        return factory -> factory.addEngineValves(new HeaderLimit());
+        return factory -> factory.addEngineValves(new HeaderLimitValve());
     }
 
     /** Treats {@code /api/users/} as {@code /api/users}, for every method. */
@@ -59,25 +59,25 @@ class WebConfiguration {
     }
 
     @Bean
-    FilterRegistrationBean<JsonRequests> jsonRequests(BodyMemory memory) {
-        FilterRegistrationBean<JsonRequests> filter = new FilterRegistrationBean<>(new JsonRequests(memory));
+    FilterRegistrationBean<JsonRequestFilter> jsonRequests(RequestBodyLimiter memory) {
+        FilterRegistrationBean<JsonRequestFilter> filter = new FilterRegistrationBean<>(new JsonRequestFilter(memory));
         filter.addUrlPatterns("/api/*");
         return filter;
     }
 
     @Bean
-    WebMvcConfigurer access(ApiAccess api, PageAccess pages) {
+    WebMvcConfigurer access(ApiAccessInterceptor api, PageAccessInterceptor pages) {
         return new WebMvcConfigurer() {
             @Override
             public void addInterceptors(InterceptorRegistry registry) {
                 registry.addInterceptor(api).addPathPatterns("/api/**");
                 registry.addInterceptor(pages).excludePathPatterns("/api/**");
-                registry.addInterceptor(new FragmentRendering());
+                registry.addInterceptor(new FragmentInterceptor());
             }
 
             @Override
             public void addArgumentResolvers(List<HandlerMethodArgumentResolver> resolvers) {
-                resolvers.add(new CurrentUser());
+                resolvers.add(new CurrentUserResolver());
             }
         };
     }

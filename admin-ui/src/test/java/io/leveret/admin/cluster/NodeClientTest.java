@@ -57,7 +57,7 @@ class NodeClientTest {
     void aPausedNodeIsSkipped() {
         first.on("PUT /cluster-name", request -> FakeNode.refused(503, "unavailable", "no majority"));
         second.on("PUT /cluster-name", request -> FakeNode.empty(204));
-        CommandAnswer answer =
+        CommandResponse answer =
                 client(FakeNode.SECRET, first.address(), second.address()).apply(rename());
         assertThat(answer.status()).isEqualTo(204);
         assertThat(second.changes()).hasSize(1);
@@ -188,7 +188,8 @@ class NodeClientTest {
                         Samples.node(Samples.N1, true),
                         Samples.node(Samples.N2, true),
                         Samples.node(Samples.N3, false)));
-        NodeWatch watch = new NodeWatch(client(FakeNode.SECRET, first.address(), second.address()), Clock.systemUTC());
+        NodeMonitor watch =
+                new NodeMonitor(client(FakeNode.SECRET, first.address(), second.address()), Clock.systemUTC());
         assertThat(watch.read().absence(Samples.N1).led()).isNull();
         watch.look();
         ClusterState state = watch.read();

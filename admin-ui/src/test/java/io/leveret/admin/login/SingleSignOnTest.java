@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.admin.fixture.FakeLogins;
 import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.WithoutBrowserTest;
+import io.leveret.admin.security.EncryptedCookie;
 import io.leveret.admin.security.ExternalLogin;
-import io.leveret.admin.security.SealedCookie;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -262,7 +262,7 @@ class SingleSignOnTest extends WithoutBrowserTest {
     private HttpResponse<String> withCookie(ExternalLogin.@Nullable Sso sso) throws Exception {
         ExternalLogin login = new ExternalLogin("guest", FakeLogins.ticket("mgt"), "1", Long.MAX_VALUE, sso);
         MockHttpServletResponse earlier = new MockHttpServletResponse();
-        new SealedCookie<>("leveret-ticket", ExternalLogin.class, FakeNode.SECRET, clock)
+        new EncryptedCookie<>("leveret-ticket", ExternalLogin.class, FakeNode.SECRET, clock)
                 .write(login, Long.MAX_VALUE, new MockHttpServletRequest(), earlier);
         return send(HttpRequest.newBuilder(uri("/queues"))
                 .header("Cookie", "leveret-ticket=" + earlier.getCookies()[0].getValue())

@@ -76,7 +76,7 @@ class PolicyFormTest {
         assertThat(form(row("ha-mode", "nodes"), row("ha-params", "[rabbit1@a]"))
                         .checked(false)
                         .faults())
-                .extracting(PolicyForm.Fault::sentence)
+                .extracting(PolicyForm.FieldError::sentence)
                 .containsExactly("ha-params: “[rabbit1@a]” is not a JSON list: line 1, column 2: unexpected 'rabbit1', "
                         + "expected a value; a text needs quotes.");
     }
@@ -117,7 +117,7 @@ class PolicyFormTest {
                         List.of())
                 .checked(false);
         assertThat(form.faults())
-                .extracting(PolicyForm.Fault::field)
+                .extracting(PolicyForm.FieldError::field)
                 .containsExactly("e-name", "e-pat", "e-prio", "e-v1");
         assertThat(form.fault("e-pat")).contains("missing )");
         assertThat(form.fault("e-v1")).contains("ha-mode=\"exactly\" takes an integer");
@@ -130,7 +130,7 @@ class PolicyFormTest {
         PolicyForm form = form(row("message-ttl", "soon"), row("", "5"), row("ha-replace-lost", "b"))
                 .checked(false);
         assertThat(form.faults())
-                .extracting(PolicyForm.Fault::sentence)
+                .extracting(PolicyForm.FieldError::sentence)
                 .containsExactly(
                         "message-ttl: “soon” is not a number.",
                         "Row 2: a value without a key.",

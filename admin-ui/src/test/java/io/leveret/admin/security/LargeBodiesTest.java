@@ -57,7 +57,7 @@ class LargeBodiesTest extends WithoutBrowserTest {
     @Test
     void aUserMaySendALargeFormAlsoToAnotherAdmin() throws Exception {
         PageClient guest = PageClient.loggedIn(port, "guest");
-        String form = "name=large&description=" + "x".repeat(2 * BodyMemory.SMALL_BYTES);
+        String form = "name=large&description=" + "x".repeat(2 * RequestBodyLimiter.SMALL_BYTES);
 
         assertThat(guest.post("/vhosts", form).statusCode()).isEqualTo(302);
         guest.meetAnotherAdmin();
@@ -67,11 +67,11 @@ class LargeBodiesTest extends WithoutBrowserTest {
 
     @Test
     void largeBodiesTakeTurnsAndSmallOnesNeverWait() {
-        BodyMemory memory = new BodyMemory(256 * MIB, Duration.ZERO);
-        try (BodyMemory.Share first = memory.share()) {
+        RequestBodyLimiter memory = new RequestBodyLimiter(256 * MIB, Duration.ZERO);
+        try (RequestBodyLimiter.Reservation first = memory.share()) {
             first.take(19 * MIB);
 
-            memory.share().take(BodyMemory.SMALL_BYTES);
+            memory.share().take(RequestBodyLimiter.SMALL_BYTES);
             assertThatThrownBy(() -> memory.share().take(MIB)).hasMessageContaining("too many large requests");
         }
         assertThatThrownBy(() -> memory.share().take(40 * MIB)).hasMessageContaining("a heap of 320 MiB");
@@ -80,7 +80,7 @@ class LargeBodiesTest extends WithoutBrowserTest {
 
     @Test
     void theOldestSessionMakesRoom() {
-        SessionLimit limit = new SessionLimit(2);
+        SessionLimiter limit = new SessionLimiter(2);
         List<MockHttpSession> sessions = List.of(new MockHttpSession(), new MockHttpSession(), new MockHttpSession());
 
         sessions.forEach(each -> limit.sessionCreated(new HttpSessionEvent(each)));

@@ -21,8 +21,8 @@ public record ClusterSecret(Map<String, String> environment, Map<String, String>
         try {
             return (file == null ? given() : Files.readString(file)).strip();
         } catch (IOException e) {
-            throw new CtlFailure(
-                    CtlFailure.UNAVAILABLE,
+            throw new CtlException(
+                    CtlException.UNAVAILABLE,
                     "Error: cluster secret: " + Causes.cannotRead(file, e)
                             + ". Set LEVERET_SECRET_FILE, LEVERET_SECRET or RABBITMQ_ERLANG_COOKIE.");
         }

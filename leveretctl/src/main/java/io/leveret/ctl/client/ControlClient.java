@@ -28,7 +28,7 @@ public final class ControlClient {
     private final Supplier<String> secret;
     private final boolean isTlsRequired;
     private final int timeoutMillis;
-    private final BreakingNames names;
+    private final NamesToEscape names;
     private @Nullable SignedClient signed;
 
     /**
@@ -40,7 +40,7 @@ public final class ControlClient {
             Supplier<String> secret,
             boolean isTlsRequired,
             int timeoutMillis,
-            BreakingNames names) {
+            NamesToEscape names) {
         this.names = names;
         this.address = address;
         this.secret = secret;
@@ -57,12 +57,12 @@ public final class ControlClient {
         return new ControlClient(other, secret, isTlsRequired, timeoutMillis, names);
     }
 
-    public BreakingNames names() {
+    public NamesToEscape names() {
         return names;
     }
 
     /** The node's answer, with its version of the control API, and the path of the request. */
-    public record Answer(int status, JsonNode body, int version, String path) {
+    public record NodeResponse(int status, JsonNode body, int version, String path) {
         public boolean isOk() {
             return status < 300;
         }
@@ -72,7 +72,7 @@ public final class ControlClient {
         }
 
         /** The body of a successful answer. A 404 makes the command fail in the given way, any other error as usual. */
-        public JsonNode found(CtlFailure ifMissing) {
+        public JsonNode found(CtlException ifMissing) {
             if (isMissing()) {
                 throw ifMissing;
             }
@@ -117,7 +117,7 @@ public final class ControlClient {
     public boolean isRunning() {
         try {
             return state().equals("running");
-        } catch (NodeUnreachable e) {
+        } catch (NodeUnreachableException e) {
             return false;
         }
     }
@@ -128,59 +128,59 @@ public final class ControlClient {
     }
 
     /** @param body a tree, a map or a list, which is sent as JSON */
-    public Answer ask(String method, String path, @Nullable Object body) {
+    public NodeResponse ask(String method, String path, @Nullable Object body) {
         return ask(method, path, body, "");
     }
 
     /** @param reason sent to the clients whose connections the request closes; may be empty */
-    public Answer ask(String method, String path, @Nullable Object body, String reason) {
+    public NodeResponse ask(String method, String path, @Nullable Object body, String reason) {
         byte[] bytes = body == null ? new byte[0] : JSON.writeValueAsBytes(body);
-        Answer answer;
+        NodeResponse answer;
         try {
             answer = send(method, path, bytes, reason);
         } catch (SocketTimeoutException e) {
-            throw new CtlFailure(
-                    CtlFailure.TIMED_OUT,
+            throw new CtlException(
+                    CtlException.TIMED_OUT,
                     "Error: operation on node " + node() + " timed out. Timeout value used: " + timeoutMillis);
         } catch (IOException e) {
-            throw new NodeUnreachable(address, Causes.describe(e));
+            throw new NodeUnreachableException(address, Causes.describe(e));
         }
         names.addFrom(answer.body, "");
         if (answer.status == 503 && answer.reason().equals(STOPPED)) {
-            throw new UsageFailure("Error: this command requires the 'rabbit' app to be running on the target node. "
+            throw new UsageException("Error: this command requires the 'rabbit' app to be running on the target node. "
                     + "Start it with '%s start_app'.");
         }
         if (answer.status == 401 && answer.error().equals(ControlSignature.REFUSED)) {
-            throw new NodeUnreachable(address, answer.reason());
+            throw new NodeUnreachableException(address, answer.reason());
         }
         return answer;
     }
 
     /** Returns a successful answer. Any other answer makes the command fail. */
-    public static Answer accepted(Answer answer) {
+    public static NodeResponse accepted(NodeResponse answer) {
         if (answer.isOk()) {
             return answer;
         }
         if (!answer.isMissing()) {
-            throw CtlFailure.error(CtlFailure.UNAVAILABLE, answer.reason());
+            throw CtlException.error(CtlException.UNAVAILABLE, answer.reason());
         }
         // Scripts match the first line, which is all that rabbitmqctl prints.
-        throw CtlFailure.error(
-                CtlFailure.UNAVAILABLE,
+        throw CtlException.error(
+                CtlException.UNAVAILABLE,
                 "not_found\n"
-                        + NotFound.describe(
+                        + NotFoundMessages.describe(
                                 answer.path(), answer.body().path("reason").asString(""))
                         + (answer.version() < ControlVersion.CURRENT
                                 ? "\nThe node runs an earlier release, which may lack this command."
                                 : ""));
     }
 
-    private Answer send(String method, String path, byte[] body, String reason) throws IOException {
+    private NodeResponse send(String method, String path, byte[] body, String reason) throws IOException {
         ControlRequest request = ControlRequest.of(
                         address.authority(), method, "/control" + path, body, Duration.ofMillis(timeoutMillis))
                 .withHeaders(reason.isEmpty() ? Map.of() : Map.of("X-Reason", reason));
         ControlResponse response = signed().send(request, UrlTransport::send);
-        return new Answer(
+        return new NodeResponse(
                 response.status(),
                 parsed(response.body()),
                 ControlVersion.of(response.header(ControlVersion.HEADER)),

@@ -36,8 +36,9 @@ public record NodeAddress(String node, String host, int port) {
         if (control != null && !control.isBlank()) {
             Matcher address = HOST_AND_PORT.matcher(control.strip());
             if (!address.matches()) {
-                throw new CtlFailure(
-                        CtlFailure.USAGE, "Error: LEVERET_CONTROL: " + Values.invalid("address", control, "host:port"));
+                throw new CtlException(
+                        CtlException.USAGE,
+                        "Error: LEVERET_CONTROL: " + Values.invalid("address", control, "host:port"));
             }
             return new NodeAddress(node, address.group(1), port(address.group(2)));
         }
@@ -67,7 +68,7 @@ public record NodeAddress(String node, String host, int port) {
         try {
             return MemberAddress.parseAll(environment.getOrDefault("LEVERET_INITIAL_MEMBERS", ""));
         } catch (IllegalArgumentException e) {
-            throw new CtlFailure(CtlFailure.USAGE, "Error: LEVERET_INITIAL_MEMBERS: " + e.getMessage());
+            throw new CtlException(CtlException.USAGE, "Error: LEVERET_INITIAL_MEMBERS: " + e.getMessage());
         }
     }
 
@@ -75,7 +76,7 @@ public record NodeAddress(String node, String host, int port) {
         try {
             return Values.port(digits);
         } catch (IllegalArgumentException e) {
-            throw new CtlFailure(CtlFailure.USAGE, "Error: LEVERET_CONTROL: " + e.getMessage());
+            throw new CtlException(CtlException.USAGE, "Error: LEVERET_CONTROL: " + e.getMessage());
         }
     }
 

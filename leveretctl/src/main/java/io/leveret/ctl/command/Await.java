@@ -13,7 +13,7 @@ public final class Await {
     private Await() {}
 
     /** The option {@code --timeout} in seconds. */
-    public static int seconds(Call call, int byDefault) {
+    public static int seconds(Invocation call, int byDefault) {
         return call.has("timeout") ? Integer.parseInt(call.options().getOrDefault("timeout", "0")) : byDefault;
     }
 

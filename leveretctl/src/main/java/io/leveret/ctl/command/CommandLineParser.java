@@ -1,6 +1,6 @@
 package io.leveret.ctl.command;
 
-import io.leveret.ctl.client.UsageFailure;
+import io.leveret.ctl.client.UsageException;
 import java.math.BigInteger;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -63,7 +63,7 @@ public final class CommandLineParser {
     private CommandLineParser() {}
 
     /** The parts of a command line; options by long name. */
-    public record Parts(List<String> words, Map<String, String> options) {}
+    public record ParsedCommandLine(List<String> words, Map<String, String> options) {}
 
     /** Finds the name of the command. Options that are not known yet are ignored. */
     public static String verb(String[] arguments) {
@@ -74,9 +74,9 @@ public final class CommandLineParser {
     }
 
     /** Parses the command line of a known command. */
-    public static Parts parse(Verb verb, String[] arguments) {
+    public static ParsedCommandLine parse(Verb verb, String[] arguments) {
         // An unsupported command says why it fails, whatever its options are.
-        Parts parts = read(accepted(verb), verb.group() == Group.UNSUPPORTED, arguments);
+        ParsedCommandLine parts = read(accepted(verb), verb.group() == Group.UNSUPPORTED, arguments);
         int count = parts.words().size() - 1;
         checkNumber(parts.options(), "priority");
         checkNumber(parts.options(), "timeout");
@@ -85,13 +85,13 @@ public final class CommandLineParser {
             return parts;
         }
         if (count < verb.arguments().min()) {
-            throw new UsageFailure("Error (argument validation): not enough arguments.");
+            throw new UsageException("Error (argument validation): not enough arguments.");
         }
         if (count > verb.arguments().max()) {
-            throw new UsageFailure(
+            throw new UsageException(
                     "Error (argument validation): too many arguments." + QuoteHint.of(String.join(" ", arguments)));
         }
-        return new Parts(parts.words().subList(1, count + 1), parts.options());
+        return new ParsedCommandLine(parts.words().subList(1, count + 1), parts.options());
     }
 
     /** The options that the help of a verb lists; only the general ones for null. */
@@ -123,9 +123,9 @@ public final class CommandLineParser {
         return command;
     }
 
-    private static Parts read(List<Option> known, boolean isUnknownAllowed, String[] arguments) {
+    private static ParsedCommandLine read(List<Option> known, boolean isUnknownAllowed, String[] arguments) {
         if (Stream.of(arguments).noneMatch(each -> each.startsWith("-"))) {
-            return new Parts(List.of(arguments), new LinkedHashMap<>());
+            return new ParsedCommandLine(List.of(arguments), new LinkedHashMap<>());
         }
         PositionalParamSpec words = PositionalParamSpec.builder()
                 .arity("0..*")
@@ -154,13 +154,13 @@ public final class CommandLineParser {
                     throw invalid(other, "");
                 }
             }
-            return new Parts(
+            return new ParsedCommandLine(
                     result.matchedPositionalsSet().stream()
                             .flatMap(each -> each.originalStringValues().stream())
                             .toList(),
                     options);
         } catch (CommandLine.ParameterException e) {
-            throw new UsageFailure("Error (argument validation): " + e.getMessage());
+            throw new UsageException("Error (argument validation): " + e.getMessage());
         }
     }
 
@@ -171,8 +171,8 @@ public final class CommandLineParser {
         }
     }
 
-    private static UsageFailure invalid(String option, String value) {
-        return new UsageFailure(
+    private static UsageException invalid(String option, String value) {
+        return new UsageException(
                 "Error (argument validation): Invalid options for this command:\n" + option + " : " + value);
     }
 }

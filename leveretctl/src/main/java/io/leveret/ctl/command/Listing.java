@@ -1,7 +1,7 @@
 package io.leveret.ctl.command;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.UsageFailure;
+import io.leveret.ctl.client.UsageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,12 +19,12 @@ public final class Listing {
     private static final String TO_LINES = "\u001b(0";
     private static final String TO_LETTERS = "\u001b(B";
 
-    private final Call call;
+    private final Invocation call;
     private final List<String> columns;
     private final List<List<JsonNode>> rows = new ArrayList<>();
     private boolean isHeaderWanted = true;
 
-    public Listing(Call call, List<String> columns) {
+    public Listing(Invocation call, List<String> columns) {
         this.call = call;
         this.columns = columns;
     }
@@ -33,7 +33,7 @@ public final class Listing {
      * Reads the requested columns, which may be separate arguments or have commas between them. Refuses unknown
      * columns.
      */
-    public static List<String> columns(Call call, List<String> byDefault, Set<String> known) {
+    public static List<String> columns(Invocation call, List<String> byDefault, Set<String> known) {
         List<String> asked = call.arguments().stream()
                 .flatMap(argument -> List.of(argument.split("[,\\s]+")).stream())
                 .filter(column -> !column.isEmpty())
@@ -44,7 +44,7 @@ public final class Listing {
                 .sorted()
                 .toList();
         if (!unknown.isEmpty()) {
-            throw new UsageFailure(
+            throw new UsageException(
                     "Error (argument validation): Info key(s) " + String.join(",", unknown) + " are not supported");
         }
         return asked.isEmpty() ? byDefault : asked;
@@ -99,8 +99,10 @@ public final class Listing {
         if (hasHeader()) {
             call.printRow(String.join("\t", columns));
         }
-        rows.forEach(row -> call.printRow(
-                row.stream().map(Texts::plain).map(ControlCharacters::inCell).collect(Collectors.joining("\t"))));
+        rows.forEach(row -> call.printRow(row.stream()
+                .map(ValueFormatter::plain)
+                .map(ControlCharacters::inCell)
+                .collect(Collectors.joining("\t"))));
     }
 
     private void printCsv() {
@@ -111,7 +113,7 @@ public final class Listing {
             call.printRow(columns.stream().map(Listing::quoted).collect(Collectors.joining(",")));
         }
         rows.forEach(row -> call.printRow(row.stream()
-                .map(value -> quoted(notAFormula(Texts.plain(value))))
+                .map(value -> quoted(notAFormula(ValueFormatter.plain(value))))
                 .collect(Collectors.joining(","))));
     }
 
@@ -142,7 +144,7 @@ public final class Listing {
     private String json(List<JsonNode> row) {
         List<String> members = new ArrayList<>();
         for (int i = 0; i < columns.size(); i++) {
-            members.add(ControlClient.JSON.writeValueAsString(columns.get(i)) + ":" + Texts.json(row.get(i)));
+            members.add(ControlClient.JSON.writeValueAsString(columns.get(i)) + ":" + ValueFormatter.json(row.get(i)));
         }
         return "{" + String.join(",", members) + "}";
     }
@@ -202,8 +204,8 @@ public final class Listing {
     /** Formats a value. Lists have no brackets. */
     private static String cell(JsonNode value) {
         return value != null && value.isArray()
-                ? value.values().stream().map(Texts::plain).collect(Collectors.joining(", "))
-                : Texts.plain(value);
+                ? value.values().stream().map(ValueFormatter::plain).collect(Collectors.joining(", "))
+                : ValueFormatter.plain(value);
     }
 
     private static String bar() {

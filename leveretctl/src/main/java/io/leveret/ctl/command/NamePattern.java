@@ -1,6 +1,6 @@
 package io.leveret.ctl.command;
 
-import io.leveret.ctl.client.UsageFailure;
+import io.leveret.ctl.client.UsageException;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
@@ -16,7 +16,7 @@ public final class NamePattern implements Predicate<String> {
         try {
             this.pattern = Pattern.compile(expression);
         } catch (PatternSyntaxException e) {
-            throw UsageFailure.badArgument(argument + " is not a regular expression: " + e.getDescription());
+            throw UsageException.badArgument(argument + " is not a regular expression: " + e.getDescription());
         }
     }
 
@@ -27,7 +27,7 @@ public final class NamePattern implements Predicate<String> {
         try {
             return pattern.matcher(name).find();
         } catch (RuntimeException | StackOverflowError e) {
-            throw UsageFailure.badArgument(argument + " cannot be evaluated for '" + name + "'. Simplify it");
+            throw UsageException.badArgument(argument + " cannot be evaluated for '" + name + "'. Simplify it");
         }
     }
 }

@@ -38,7 +38,7 @@ public record Option(List<String> spellings, String label, String description, b
                 Stream.concat(spellings.stream(), Stream.of(spelling)).toList(), label, description, hasEffect);
     }
 
-    /** The long spelling without its dashes. {@link Call} knows the option by this name. */
+    /** The long spelling without its dashes. {@link Invocation} knows the option by this name. */
     public String name() {
         return spellings.get(0).substring(2);
     }

@@ -1,6 +1,6 @@
 package io.leveret.ctl.command;
 
-import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.client.CtlException;
 import io.leveret.model.Causes;
 import io.leveret.model.control.Credentials;
 import java.io.ByteArrayOutputStream;
@@ -58,19 +58,19 @@ public final class SecretInput {
             }
             for (; next >= 0 && next != '\n'; next = System.in.read()) {
                 if (line.size() == Credentials.SECRET_BYTES_MAX) {
-                    throw CtlFailure.error(
-                            CtlFailure.USAGE,
+                    throw CtlException.error(
+                            CtlException.USAGE,
                             "The password or token exceeds the limit of " + Credentials.SECRET_BYTES_MAX + " bytes");
                 }
                 line.write(next);
             }
         } catch (IOException e) {
-            throw CtlFailure.error(CtlFailure.SOFTWARE, Causes.cannotRead("standard input", e));
+            throw CtlException.error(CtlException.SOFTWARE, Causes.cannotRead("standard input", e));
         }
         return line.toString(StandardCharsets.UTF_8).replaceFirst("\r$", "");
     }
 
-    private static CtlFailure missing() {
-        return CtlFailure.error(CtlFailure.USAGE, "Standard input is empty. Give the password or the token there");
+    private static CtlException missing() {
+        return CtlException.error(CtlException.USAGE, "Standard input is empty. Give the password or the token there");
     }
 }

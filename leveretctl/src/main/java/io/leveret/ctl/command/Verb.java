@@ -30,7 +30,7 @@ public record Verb(String name, Group group, String summary, Arguments arguments
     @FunctionalInterface
     public interface Action {
         /** Runs the command and prints its output. Throws an exception if it fails. */
-        void run(Call call);
+        void run(Invocation call);
     }
 
     /** A command without arguments and options of its own. */
@@ -77,23 +77,24 @@ public record Verb(String name, Group group, String summary, Arguments arguments
     }
 
     /** Runs the command. In JSON, one that has nothing to say still prints its success, unless it follows a stream. */
-    public void run(Call call) {
+    public void run(Invocation call) {
         if (!call.isJson() || options.stream().anyMatch(each -> each.name().equals("duration"))) {
             action.run(call);
             return;
         }
-        NotedOutput noted = new NotedOutput(call.out());
+        TrackingOutputStream noted = new TrackingOutputStream(call.out());
         action.run(call.printingTo(new PrintStream(noted, false, StandardCharsets.UTF_8)));
         if (!noted.isUsed) {
-            call.print(Texts.NODES.objectNode().put("node", call.node()).put("result", "ok"));
+            call.print(
+                    ValueFormatter.NODES.objectNode().put("node", call.node()).put("result", "ok"));
         }
     }
 
     /** Notes whether anything was written. */
-    private static final class NotedOutput extends FilterOutputStream {
+    private static final class TrackingOutputStream extends FilterOutputStream {
         private boolean isUsed;
 
-        NotedOutput(PrintStream out) {
+        TrackingOutputStream(PrintStream out) {
             super(out);
         }
 

@@ -25,16 +25,21 @@ final class Launcher {
     private static final int TAIL_BYTES = 16_384;
     private static final int TAIL_LINES = 5;
 
-    private final ClusterFolder folder;
-    private final Processes processes;
-    private final Programs programs;
-    private final KeptSettings settings;
+    private final ClusterDirectory folder;
+    private final ProcessManager processes;
+    private final Installation programs;
+    private final SavedEnvironment settings;
     private final Path secret;
 
     /** The exit status of a command, and its standard output and error. */
-    record Said(int status, String text) {}
+    record CommandResult(int status, String text) {}
 
-    Launcher(ClusterFolder folder, Processes processes, Programs programs, KeptSettings settings, Path secret) {
+    Launcher(
+            ClusterDirectory folder,
+            ProcessManager processes,
+            Installation programs,
+            SavedEnvironment settings,
+            Path secret) {
         this.folder = folder;
         this.processes = processes;
         this.programs = programs;
@@ -106,8 +111,8 @@ final class Launcher {
         }
         // The answers of another cluster would pass for those of this one.
         for (int port : ports) {
-            if (!Await.until(CLOSING_SECONDS, () -> !Probe.isOpen(port))) {
-                throw new LocalFailure(
+            if (!Await.until(CLOSING_SECONDS, () -> !LoopbackProbe.isOpen(port))) {
+                throw new LocalCommandException(
                         name + " needs port " + port + ", which is in use. Stop the other cluster or program first");
             }
         }
@@ -126,13 +131,14 @@ final class Launcher {
     private String port(String name, String byDefault, LocalNode node) {
         String first = setting(name, byDefault);
         if (!first.matches("none|\\d{1,5}")) {
-            throw new LocalFailure(name + ": " + Values.invalid("port", first, "one port, that of the first node"));
+            throw new LocalCommandException(
+                    name + ": " + Values.invalid("port", first, "one port, that of the first node"));
         }
         return first.equals("none") ? first : Integer.toString(Integer.parseInt(first) + node.number() - 1);
     }
 
     boolean isReady(LocalNode node) {
-        return processes.runs(node.name()) && Probe.isReady(node.controlPort());
+        return processes.runs(node.name()) && LoopbackProbe.isReady(node.controlPort());
     }
 
     /** A drained node is not ready until it is revived or restarted. */
@@ -147,7 +153,7 @@ final class Launcher {
     }
 
     void awaitAdmin() {
-        await(ADMIN, () -> Probe.answers(ADMIN_PORT));
+        await(ADMIN, () -> LoopbackProbe.answers(ADMIN_PORT));
     }
 
     String adminUrl() {
@@ -158,7 +164,7 @@ final class Launcher {
 
     private void await(String name, BooleanSupplier isReady) {
         if (!becomes(name, READY_SECONDS, isReady)) {
-            throw new LocalFailure(
+            throw new LocalCommandException(
                     name + " is not ready after " + READY_SECONDS + " s. Its log is " + folder.log(name));
         }
     }
@@ -174,13 +180,13 @@ final class Launcher {
     private void requireAlive(String name) {
         long pid = processes
                 .find(name)
-                .orElseThrow(() -> new LocalFailure(name + " has stopped. Its log is " + folder.log(name)
+                .orElseThrow(() -> new LocalCommandException(name + " has stopped. Its log is " + folder.log(name)
                         + ", and ends with:\n" + String.join("\n", tail(name))))
                 .pid();
         // A node that its cluster has forgotten keeps running.
         String last = tail(name).stream().reduce("", (earlier, later) -> later);
         if (last.contains(" ERROR " + pid + " ") && last.contains("stays stopped")) {
-            throw new LocalFailure(name + ": " + last.replaceFirst("^.*? : ", "")
+            throw new LocalCommandException(name + ": " + last.replaceFirst("^.*? : ", "")
                     + ". Or take it out with 'bin/leveret remove " + name + "', which keeps its messages");
         }
     }
@@ -201,7 +207,7 @@ final class Launcher {
         }
     }
 
-    Said ctl(LocalNode node, String... words) throws IOException {
+    CommandResult ctl(LocalNode node, String... words) throws IOException {
         List<String> command =
                 new ArrayList<>(List.of(programs.script("leveretctl").toString(), "-q", "-n", node.name()));
         command.addAll(List.of(words));
@@ -213,6 +219,6 @@ final class Launcher {
         builder.environment().put("LEVERET_CONTROL", "127.0.0.1:" + node.controlPort());
         Process process = builder.start();
         String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new Said(process.onExit().join().exitValue(), text);
+        return new CommandResult(process.onExit().join().exitValue(), text);
     }
 }

@@ -15,20 +15,20 @@ final class LocalCluster {
     private static final int USUAL_NODES = 3;
     private static final int EARLY_FAILURE_SECONDS = 5;
 
-    private final ClusterFolder folder;
-    private final Processes processes;
-    private final Programs programs;
+    private final ClusterDirectory folder;
+    private final ProcessManager processes;
+    private final Installation programs;
     private final Map<String, String> environment;
-    private final KeptSettings given;
+    private final SavedEnvironment given;
     private final PrintStream out;
     private final PrintStream err;
 
     LocalCluster(Path home, Path data, Map<String, String> environment, PrintStream out, PrintStream err) {
-        this.folder = new ClusterFolder(data);
-        this.processes = new Processes(folder);
-        this.programs = new Programs(home, data.resolve("lib"));
+        this.folder = new ClusterDirectory(data);
+        this.processes = new ProcessManager(folder);
+        this.programs = new Installation(home, data.resolve("lib"));
         this.environment = environment;
-        this.given = KeptSettings.of(environment, Path.of("").toAbsolutePath());
+        this.given = SavedEnvironment.of(environment, Path.of("").toAbsolutePath());
         this.out = out;
         this.err = err;
     }
@@ -39,7 +39,7 @@ final class LocalCluster {
         boolean isRunning = names().stream().anyMatch(processes::runs);
         if (isRunning
                 && !given.variables()
-                        .equals(KeptSettings.of(Map.of(), given.directory())
+                        .equals(SavedEnvironment.of(Map.of(), given.directory())
                                 .over(settingsFile())
                                 .variables())) {
             err.println(
@@ -81,7 +81,7 @@ final class LocalCluster {
         try {
             Files.createDirectories(folder.path());
         } catch (IOException e) {
-            throw new LocalFailure(
+            throw new LocalCommandException(
                     folder.path() + " cannot be created. Name another directory with --data or LEVERET_DATA");
         }
         if (!folder.hasCluster()) {
@@ -92,11 +92,11 @@ final class LocalCluster {
         }
         int count = folder.brokers().size();
         if (wanted.orElse(count) != count) {
-            throw new LocalFailure(folder.path() + " has a cluster of " + count + " nodes. Use --nodes " + count
-                    + " and then 'add' or 'remove', or another --data");
+            throw new LocalCommandException(folder.path() + " has a cluster of " + count + " nodes. Use --nodes "
+                    + count + " and then 'add' or 'remove', or another --data");
         }
         if (hasWitness && folder.nodes().size() == count) {
-            throw new LocalFailure(
+            throw new LocalCommandException(
                     "the cluster in " + folder.path() + " has no witness. Use 'up' and then 'add --witness'");
         }
         // An earlier release made these readable for others.
@@ -108,7 +108,7 @@ final class LocalCluster {
     }
 
     void add(boolean isWitness) throws IOException {
-        LocalNode node = new Membership(folder, processes, launcher(), out).add(isWitness);
+        LocalNode node = new LocalMembership(folder, processes, launcher(), out).add(isWitness);
         out.println(node + " has joined the cluster");
         describe(node);
         warnOfTwo(members());
@@ -116,7 +116,7 @@ final class LocalCluster {
 
     void remove(String name, boolean isForced) throws IOException {
         LocalNode node = folder.member(name);
-        new Membership(folder, processes, launcher(), out).remove(node, isForced);
+        new LocalMembership(folder, processes, launcher(), out).remove(node, isForced);
         out.println(node + " has left the cluster, and its data is deleted");
         warnOfTwo(members());
     }
@@ -127,11 +127,11 @@ final class LocalCluster {
             err.println("leveret: there is no cluster in " + folder.path() + ", so nothing was stopped");
             return;
         }
-        processes.stop(Launcher.ADMIN, Membership.ADMIN_STOP_SECONDS);
+        processes.stop(Launcher.ADMIN, LocalMembership.ADMIN_STOP_SECONDS);
         // All at the same time, because the last ones would otherwise wait for a majority.
         folder.nodes().forEach(each -> processes.find(each.name()).ifPresent(ProcessHandle::destroy));
         for (LocalNode each : folder.nodes()) {
-            processes.stop(each.name(), Membership.NODE_STOP_SECONDS);
+            processes.stop(each.name(), LocalMembership.NODE_STOP_SECONDS);
         }
     }
 
@@ -151,7 +151,7 @@ final class LocalCluster {
     }
 
     void stop(String name) throws IOException {
-        processes.stop(toEnd(name), Membership.NODE_STOP_SECONDS);
+        processes.stop(toEnd(name), LocalMembership.NODE_STOP_SECONDS);
     }
 
     /** Scripts end a process without asking whether it runs, so one that does not is no failure. */
@@ -190,7 +190,7 @@ final class LocalCluster {
         return launcher(given.over(settingsFile()));
     }
 
-    private Launcher launcher(KeptSettings settings) throws IOException {
+    private Launcher launcher(SavedEnvironment settings) throws IOException {
         return new Launcher(folder, processes, programs, settings, folder.secret(environment));
     }
 

@@ -68,7 +68,7 @@ public final class LocalCommand {
             }
             err.print(USAGE);
             return EXIT_USAGE;
-        } catch (LocalFailure e) {
+        } catch (LocalCommandException e) {
             err.println("leveret: " + e.getMessage());
         } catch (IOException | UncheckedIOException e) {
             err.println("leveret: " + Causes.describe(e));
@@ -93,7 +93,7 @@ public final class LocalCommand {
     private static String value(Iterator<String> arguments, String pattern, String otherwise) {
         String value = arguments.hasNext() ? arguments.next() : "";
         if (!value.matches(pattern)) {
-            throw new LocalFailure(otherwise);
+            throw new LocalCommandException(otherwise);
         }
         return value;
     }

@@ -9,7 +9,7 @@ record LocalNode(int number) {
     static LocalNode named(String name) {
         String number = name.replaceFirst("@.*", "").replaceFirst("^rabbit", "");
         if (!number.matches("[1-9][0-9]{0,8}")) {
-            throw new LocalFailure("there is no node '" + name + "'. Nodes are rabbit1, rabbit2, …");
+            throw new LocalCommandException("there is no node '" + name + "'. Nodes are rabbit1, rabbit2, …");
         }
         return new LocalNode(Integer.parseInt(number));
     }

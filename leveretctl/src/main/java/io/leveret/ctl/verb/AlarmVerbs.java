@@ -1,8 +1,8 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Group;
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.Invocation;
+import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
@@ -32,12 +32,12 @@ final class AlarmVerbs {
                         call -> checkAlarms(call, false)));
     }
 
-    private static void alarms(Call call) {
+    private static void alarms(Invocation call) {
         JsonNode alarms = HealthVerbs.check(call, "alarms").body().path("alarms");
         call.say("Asking node " + call.node() + " to report any known resource alarms ...");
         if (call.isJson()) {
             ObjectNode object = alarms.isEmpty() ? HealthVerbs.result(call) : findings(call, alarms);
-            object.set("alarms", alarms.isArray() ? alarms : Texts.NODES.arrayNode());
+            object.set("alarms", alarms.isArray() ? alarms : ValueFormatter.NODES.arrayNode());
             call.print(object);
         } else if (alarms.isEmpty()) {
             call.print(noAlarms(call, true));
@@ -46,7 +46,7 @@ final class AlarmVerbs {
         }
     }
 
-    private static void checkAlarms(Call call, boolean isEverywhere) {
+    private static void checkAlarms(Invocation call, boolean isEverywhere) {
         JsonNode alarms = HealthVerbs.check(call, isEverywhere ? "alarms" : "local-alarms")
                 .body()
                 .path("alarms");
@@ -59,25 +59,25 @@ final class AlarmVerbs {
     }
 
     /** {@code global} has the alarms of other nodes. */
-    private static ObjectNode findings(Call call, JsonNode alarms) {
+    private static ObjectNode findings(Invocation call, JsonNode alarms) {
         ObjectNode findings = HealthVerbs.result(call).put("message", "Node " + call.node() + " reported alarms");
         ArrayNode local = findings.putArray("local");
         ArrayNode global = findings.putArray("global");
-        alarms.forEach(each ->
-                (each.path("node").asString("").equals(call.node()) ? local : global).add(AlarmLines.sentence(each)));
+        alarms.forEach(each -> (each.path("node").asString("").equals(call.node()) ? local : global)
+                .add(AlarmFormatter.sentence(each)));
         return findings;
     }
 
     /** A line for each alarm in the cluster. */
-    static List<String> inEffect(Call call) {
+    static List<String> inEffect(Invocation call) {
         return sentences(HealthVerbs.check(call, "alarms").body().path("alarms"));
     }
 
     private static List<String> sentences(JsonNode alarms) {
-        return alarms.values().stream().map(AlarmLines::sentence).sorted().toList();
+        return alarms.values().stream().map(AlarmFormatter::sentence).sorted().toList();
     }
 
-    private static String noAlarms(Call call, boolean isEverywhere) {
+    private static String noAlarms(Invocation call, boolean isEverywhere) {
         return "Node " + call.node() + " reported no "
                 + (isEverywhere ? "alarms, local or clusterwide" : "local alarms");
     }

@@ -1,13 +1,13 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.client.UsageFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.CtlException;
+import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.SecretInput;
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import java.time.Instant;
@@ -50,7 +50,7 @@ final class AuthBackendVerbs {
                         .withOptions(Option.flag("--all-nodes", "Checks every running node")));
     }
 
-    private static void explain(Call call) {
+    private static void explain(Invocation call) {
         String path = "/explain-login" + query(call);
         // Nobody should type a password for a node that is down.
         call.client().get("/node");
@@ -66,15 +66,15 @@ final class AuthBackendVerbs {
         }
         boolean isAccepted = explanation.hasNonNull("user");
         if (hasOutage(isAccepted ? explanation.path("user").path("access") : explanation.path("steps"))) {
-            throw CtlFailure.error(CtlFailure.UNAVAILABLE, "An authentication backend is unavailable");
+            throw CtlException.error(CtlException.UNAVAILABLE, "An authentication backend is unavailable");
         } else if (!isAccepted) {
-            throw CtlFailure.error(CtlFailure.DATA, "The login is refused");
+            throw CtlException.error(CtlException.DATA, "The login is refused");
         }
     }
 
-    private static String query(Call call) {
+    private static String query(Invocation call) {
         if (call.has(ROUTING_KEY) && !call.has(EXCHANGE)) {
-            throw UsageFailure.badArgument("--routing-key needs --exchange");
+            throw UsageException.badArgument("--routing-key needs --exchange");
         }
         StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
         if (call.has("vhost") || call.has(QUEUE) || call.has(EXCHANGE)) {
@@ -93,7 +93,7 @@ final class AuthBackendVerbs {
         return answers.values().stream().anyMatch(each -> text(each, OUTCOME).equals("unavailable"));
     }
 
-    private static void print(Call call, JsonNode explanation) {
+    private static void print(Invocation call, JsonNode explanation) {
         for (JsonNode step : explanation.path("steps")) {
             printOutcome(call, text(step, "backend") + " (" + text(step, "role") + ")", step);
         }
@@ -101,7 +101,8 @@ final class AuthBackendVerbs {
         if (!user.isObject()) {
             return;
         }
-        String tags = user.path("tags").values().stream().map(Texts::plain).collect(Collectors.joining(", "));
+        String tags =
+                user.path("tags").values().stream().map(ValueFormatter::plain).collect(Collectors.joining(", "));
         JsonNode expiry = user.path("expires_at");
         call.print("");
         call.print("User: " + text(user, "name"));
@@ -115,18 +116,18 @@ final class AuthBackendVerbs {
         user.path("access").forEach(each -> printOutcome(call, text(each, "subject"), each));
     }
 
-    private static void printOutcome(Call call, String subject, JsonNode answer) {
+    private static void printOutcome(Invocation call, String subject, JsonNode answer) {
         printLine(call, subject + ": " + text(answer, OUTCOME));
         answer.path("notes").forEach(note -> printLine(call, "  " + note.asString("")));
     }
 
     /** A line break in a group or a scope must not look like a line of the explanation. */
-    private static void printLine(Call call, String line) {
+    private static void printLine(Invocation call, String line) {
         call.client().names().add(line);
         call.print(line);
     }
 
-    private static void check(Call call) {
+    private static void check(Invocation call) {
         boolean isAll = call.has("all-nodes");
         JsonNode backends = call.client().get(isAll ? "/auth-backends" : "/node/auth-backends");
         call.say("Checking the authentication backends of " + (isAll ? "all nodes" : "node " + call.node()) + " ...");

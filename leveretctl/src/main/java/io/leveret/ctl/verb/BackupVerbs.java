@@ -1,16 +1,16 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.backup.BackupFolder;
-import io.leveret.ctl.backup.BackupFolder.Manifest;
-import io.leveret.ctl.backup.BackupFolder.SavedQueue;
-import io.leveret.ctl.backup.MessagePages;
-import io.leveret.ctl.backup.Restore;
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.backup.BackupDirectory;
+import io.leveret.ctl.backup.BackupDirectory.Manifest;
+import io.leveret.ctl.backup.BackupDirectory.SavedQueue;
+import io.leveret.ctl.backup.BackupRestorer;
+import io.leveret.ctl.backup.MessagePageIterator;
+import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.NamePattern;
 import io.leveret.ctl.command.Option;
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.Causes;
 import io.leveret.model.definition.QueueKind;
@@ -61,25 +61,25 @@ final class BackupVerbs {
 
     /** A command that uses the files of a backup. */
     @FunctionalInterface
-    private interface Work {
-        void run(Call call, BackupFolder folder) throws IOException;
+    private interface BackupAction {
+        void run(Invocation call, BackupDirectory folder) throws IOException;
     }
 
-    private static void run(Call call, Work work) {
+    private static void run(Invocation call, BackupAction work) {
         try {
-            work.run(call, new BackupFolder(Path.of(call.argument(0))));
+            work.run(call, new BackupDirectory(Path.of(call.argument(0))));
         } catch (IOException e) {
-            throw CtlFailure.error(
-                    CtlFailure.SOFTWARE, "Cannot use the directory " + call.argument(0) + ": " + Causes.describe(e));
+            throw CtlException.error(
+                    CtlException.SOFTWARE, "Cannot use the directory " + call.argument(0) + ": " + Causes.describe(e));
         }
     }
 
-    private static void backup(Call call, BackupFolder folder) throws IOException {
+    private static void backup(Invocation call, BackupDirectory folder) throws IOException {
         Predicate<String> vhosts = pattern(call, "vhost-pattern");
         Predicate<String> names = pattern(call, "queue-pattern");
         JsonNode definitions = call.client().get("/definitions");
         folder.create();
-        folder.write(BackupFolder.DEFINITIONS, List.of(definitions).iterator());
+        folder.write(BackupDirectory.DEFINITIONS, List.of(definitions).iterator());
         Map<String, JsonNode> cluster = Map.of(
                 "nodes", call.client().get("/nodes"), "queues", call.client().get("/queues"));
         folder.write("cluster.json", List.of(cluster).iterator());
@@ -92,7 +92,7 @@ final class BackupVerbs {
                 .toList()) {
             String vhost = queue.path("vhost").asString("");
             String name = queue.path("name").asString("");
-            MessagePages pages = new MessagePages(call, vhost, name, BACKUP_AGAIN);
+            MessagePageIterator pages = new MessagePageIterator(call, vhost, name, BACKUP_AGAIN);
             if (!call.has("no-messages") && vhosts.test(vhost) && names.test(name) && pages.hasNext()) {
                 String file = "queue-" + (saved.size() + 1) + ".jsonl";
                 folder.write(file, pages);
@@ -115,25 +115,25 @@ final class BackupVerbs {
     private static List<JsonNode> delayQueues(JsonNode definitions) {
         return definitions.path("exchanges").values().stream()
                 .filter(each -> each.path("type").asString("").equals("x-delayed-message"))
-                .<JsonNode>map(each -> Texts.NODES
+                .<JsonNode>map(each -> ValueFormatter.NODES
                         .objectNode()
                         .put("vhost", each.path("vhost").asString(""))
                         .put("name", QueueKind.DELAY_PREFIX + each.path("name").asString("")))
                 .toList();
     }
 
-    private static Predicate<String> pattern(Call call, String option) {
+    private static Predicate<String> pattern(Invocation call, String option) {
         return new NamePattern("--" + option, call.options().getOrDefault(option, ""));
     }
 
-    private static void restore(Call call, BackupFolder folder) throws IOException {
+    private static void restore(Invocation call, BackupDirectory folder) throws IOException {
         Manifest manifest = folder.verify();
         if (call.has("verify-only")) {
             call.tell(
                     "The backup of " + manifest.finished() + " is intact: " + manifest.content() + ".",
                     manifest.counts("ok"));
         } else {
-            new Restore(call, folder, manifest).run();
+            new BackupRestorer(call, folder, manifest).run();
         }
     }
 }

@@ -1,10 +1,10 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.client.UsageFailure;
-import io.leveret.ctl.command.Call;
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.client.CtlException;
+import io.leveret.ctl.client.UsageException;
+import io.leveret.ctl.command.Invocation;
+import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.model.view.BrokenLink;
 import io.leveret.model.view.UnreachablePorts;
 import java.util.List;
@@ -27,7 +27,7 @@ final class ClusterStatus {
 
     private static final String PORTS = "Unreachable inter-node ports";
 
-    private final Call call;
+    private final Invocation call;
     private final JsonNode nodes;
     private final JsonNode overview;
     private final JsonNode features;
@@ -38,34 +38,38 @@ final class ClusterStatus {
     /** Null for a node before release 1.1.0, which cannot tell. */
     private final @Nullable JsonNode incomplete;
 
-    private ClusterStatus(Call call) {
+    private ClusterStatus(Invocation call) {
         this.call = call;
         this.nodes = call.client().get("/nodes");
         this.overview = call.client().get("/overview");
         this.features = call.client().get("/feature-flags");
         this.members = members(call);
         this.unreachable = unreachable(call);
-        ControlClient.Answer answer = call.client().ask("GET", "/incomplete-queues", null);
+        ControlClient.NodeResponse answer = call.client().ask("GET", "/incomplete-queues", null);
         this.incomplete =
                 answer.isMissing() ? null : ControlClient.accepted(answer).body();
     }
 
-    static void print(Call call) {
+    static void print(Invocation call) {
         if (call.formatter().equals("csv")) {
-            throw new UsageFailure("Error (argument validation): this command does not support csv");
+            throw new UsageException("Error (argument validation): this command does not support csv");
         }
         String state = call.client().state();
         if (NOT_SERVING.contains(state)) {
             JsonNode members = members(call);
             JsonNode unreachable = unreachable(call);
             if (call.isJson()) {
-                call.print(Texts.NODES.objectNode().set("members", members).set("unreachable_ports", unreachable));
+                call.print(ValueFormatter.NODES
+                        .objectNode()
+                        .set("members", members)
+                        .set("unreachable_ports", unreachable));
             } else {
                 String ports = portLines(unreachable);
                 call.print(memberLines(members) + (ports.isEmpty() ? "" : "\n\n" + PORTS + "\n\n" + ports));
             }
             // Scripts repeat this command until it succeeds, to wait for the node.
-            throw CtlFailure.error(CtlFailure.USAGE, "node " + call.node() + " does not serve clients: it is " + state);
+            throw CtlException.error(
+                    CtlException.USAGE, "node " + call.node() + " does not serve clients: it is " + state);
         }
         ClusterStatus status = new ClusterStatus(call);
         if (call.isJson()) {
@@ -76,15 +80,15 @@ final class ClusterStatus {
     }
 
     /** Empty for a node of release 0.2.0. */
-    private static JsonNode members(Call call) {
-        ControlClient.Answer answer = call.client().ask("GET", "/members", null);
+    private static JsonNode members(Invocation call) {
+        ControlClient.NodeResponse answer = call.client().ask("GET", "/members", null);
         return answer.isMissing()
-                ? Texts.NODES.arrayNode()
+                ? ValueFormatter.NODES.arrayNode()
                 : ControlClient.accepted(answer).body();
     }
 
-    private static @Nullable JsonNode unreachable(Call call) {
-        ControlClient.Answer answer = call.client().ask("GET", "/node/process/unreachable-ports/all", null);
+    private static @Nullable JsonNode unreachable(Invocation call) {
+        ControlClient.NodeResponse answer = call.client().ask("GET", "/node/process/unreachable-ports/all", null);
         return answer.isMissing() ? null : ControlClient.accepted(answer).body();
     }
 
@@ -183,14 +187,14 @@ final class ClusterStatus {
                 running().stream()
                         .map(node -> "Node: " + name(node) + ", status: " + maintenance(node))
                         .collect(lines()));
-        section("Alarms", AlarmLines.text(nodes));
+        section("Alarms", AlarmFormatter.text(nodes));
         String partitions = partitions();
         section("Network Partitions", partitions.isEmpty() ? "(none)" : partitions + "\n" + BrokenLink.ADVICE);
         section(
                 "Listeners",
                 list(overview.path("listeners"), listener -> true).stream()
                         .map(listener -> "Node: " + listener.path("node").asString("") + ", "
-                                + ListenerLines.text("interface", listener))
+                                + ListenerFormatter.text("interface", listener))
                         .collect(lines()));
         section("Members", memberLines(members));
         if (!zones().isEmpty()) {
@@ -209,7 +213,7 @@ final class ClusterStatus {
 
     /** The number of processors of each node that has answered. */
     private ObjectNode cores() {
-        ObjectNode cores = Texts.NODES.objectNode();
+        ObjectNode cores = ValueFormatter.NODES.objectNode();
         list(nodes, node -> node.has("processors")).forEach(node -> cores.set(name(node), node.path("processors")));
         return cores;
     }
@@ -255,31 +259,31 @@ final class ClusterStatus {
     }
 
     private ObjectNode json() {
-        ObjectNode json = Texts.NODES.objectNode();
-        json.set("alarms", AlarmLines.json(nodes));
+        ObjectNode json = ValueFormatter.NODES.objectNode();
+        json.set("alarms", AlarmFormatter.json(nodes));
         json.set("cluster_name", overview.path("cluster_name"));
         json.set(
                 "disk_nodes",
-                Texts.of(list(nodes, node -> true).stream()
+                ValueFormatter.of(list(nodes, node -> true).stream()
                         .map(ClusterStatus::name)
                         .toList()));
         json.set("cpu_cores", cores());
         json.set("feature_flags", features);
-        ObjectNode listeners = Texts.NODES.objectNode();
-        ObjectNode maintenance = Texts.NODES.objectNode();
-        ObjectNode versions = Texts.NODES.objectNode();
-        ObjectNode partitions = Texts.NODES.objectNode();
+        ObjectNode listeners = ValueFormatter.NODES.objectNode();
+        ObjectNode maintenance = ValueFormatter.NODES.objectNode();
+        ObjectNode versions = ValueFormatter.NODES.objectNode();
+        ObjectNode partitions = ValueFormatter.NODES.objectNode();
         for (JsonNode node : running()) {
-            var own = Texts.NODES.arrayNode();
+            var own = ValueFormatter.NODES.arrayNode();
             list(
                             overview.path("listeners"),
                             each -> each.path("node").asString("").equals(name(node)))
-                    .forEach(each -> own.add(ListenerLines.json(each)));
+                    .forEach(each -> own.add(ListenerFormatter.json(each)));
             listeners.set(name(node), own);
             maintenance.put(name(node), maintenance(node));
             versions.set(
                     name(node),
-                    Texts.NODES
+                    ValueFormatter.NODES
                             .objectNode()
                             .put(
                                     "erlang_version",
@@ -297,10 +301,10 @@ final class ClusterStatus {
         json.set("maintenance_status", maintenance);
         json.set("members", members);
         json.set("partitions", partitions);
-        json.set("ram_nodes", Texts.NODES.arrayNode());
+        json.set("ram_nodes", ValueFormatter.NODES.arrayNode());
         json.set(
                 "running_nodes",
-                Texts.of(running().stream().map(ClusterStatus::name).toList()));
+                ValueFormatter.of(running().stream().map(ClusterStatus::name).toList()));
         json.set("unreachable_ports", unreachable);
         json.set("versions", versions);
         if (!zones().isEmpty()) {

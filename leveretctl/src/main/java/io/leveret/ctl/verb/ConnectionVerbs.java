@@ -1,8 +1,8 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
@@ -48,12 +48,12 @@ final class ConnectionVerbs {
                         .withArguments("<connection pid> <explanation>"));
     }
 
-    private static void close(Call call) {
+    private static void close(Invocation call) {
         JsonNode connections = call.client().get("/connections");
         String which = call.argument(0);
         call.say("Closing connection " + which + ", reason: " + call.argument(1) + "...");
         if (which.startsWith("<") && !which.matches("<.+\\.[0-9]+\\.[0-9]+\\.[0-9]+>")) {
-            throw CtlFailure.error(CtlFailure.UNAVAILABLE, "Error:\n{:invalid_pid_syntax, \"" + which + "\"}");
+            throw CtlException.error(CtlException.UNAVAILABLE, "Error:\n{:invalid_pid_syntax, \"" + which + "\"}");
         }
         closeThose(
                 call,
@@ -63,7 +63,7 @@ final class ConnectionVerbs {
                 call.argument(1));
     }
 
-    private static void closeAll(Call call) {
+    private static void closeAll(Invocation call) {
         JsonNode connections = call.client().get("/connections");
         String vhost = call.options().get("vhost");
         String explanation = call.argument(0);
@@ -80,7 +80,7 @@ final class ConnectionVerbs {
         call.conclude("Closed " + closed + " connections");
     }
 
-    private static void closeOfUser(Call call) {
+    private static void closeOfUser(Invocation call) {
         JsonNode connections = call.client().get("/connections");
         call.say("Closing connections of user " + call.argument(0) + ", reason: " + call.argument(1) + "...");
         closeThose(
@@ -90,7 +90,7 @@ final class ConnectionVerbs {
                 call.argument(1));
     }
 
-    private static int closeThose(Call call, JsonNode connections, Predicate<JsonNode> which, String reason) {
+    private static int closeThose(Invocation call, JsonNode connections, Predicate<JsonNode> which, String reason) {
         int limit = call.count("limit");
         long pause = TimeUnit.MILLISECONDS.toNanos(call.count("per-connection-delay"));
         int closed = 0;

@@ -1,11 +1,11 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.Answer;
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.client.UsageFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.CtlException;
+import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.Causes;
@@ -55,14 +55,14 @@ final class DefinitionVerbs {
                                 Option.ignored("--skip-if-unchanged", "")));
     }
 
-    private static void export(Call call) {
+    private static void export(Invocation call) {
         Path folder = Path.of(call.argument(0)).toAbsolutePath().getParent();
         boolean isToScreen = call.argument(0).equals("-");
         if (!isToScreen && (folder == null || !Files.isDirectory(folder))) {
-            throw UsageFailure.badArgument("Directory " + folder + " does not exist");
+            throw UsageException.badArgument("Directory " + folder + " does not exist");
         }
         if (!call.options().getOrDefault("format", "json").equalsIgnoreCase("json")) {
-            throw UsageFailure.badArgument("only the format json is written");
+            throw UsageException.badArgument("only the format json is written");
         }
         JsonNode definitions = call.client().get("/definitions");
         if (isToScreen) {
@@ -73,14 +73,15 @@ final class DefinitionVerbs {
         try {
             Files.writeString(Path.of(call.argument(0)), definitions.toString());
         } catch (IOException e) {
-            throw CtlFailure.error(CtlFailure.SOFTWARE, "cannot write " + call.argument(0) + ": " + Causes.describe(e));
+            throw CtlException.error(
+                    CtlException.SOFTWARE, "cannot write " + call.argument(0) + ": " + Causes.describe(e));
         }
     }
 
-    private static void importFile(Call call) {
+    private static void importFile(Invocation call) {
         boolean isFromInput = call.arguments().isEmpty() || call.argument(0).equals("-");
         if (!isFromInput && !Files.isReadable(Path.of(call.argument(0)))) {
-            throw UsageFailure.badArgument("File " + call.argument(0) + " does not exist");
+            throw UsageException.badArgument("File " + call.argument(0) + " does not exist");
         }
         call.client().get("/node");
         call.say(
@@ -88,13 +89,13 @@ final class DefinitionVerbs {
                         ? "Importing definitions in JSON from standard input ..."
                         : "Importing definitions in JSON from a file at \"" + call.argument(0) + "\" ...");
         String path = call.has("dry-run") ? "/definitions?dry-run=true" : "/definitions?report=true";
-        Answer answer = sendWithProgress(call, path, read(call, isFromInput));
+        NodeResponse answer = sendWithProgress(call, path, read(call, isFromInput));
         if (!answer.isOk()) {
             Matcher vhost = NO_VHOST.matcher(answer.reason());
             if (answer.reason().lines().count() == 1 && vhost.find()) {
-                throw CtlFailure.noVhost(vhost.group(1));
+                throw CtlException.noVhost(vhost.group(1));
             }
-            throw CtlFailure.error(CtlFailure.UNAVAILABLE, answer.reason());
+            throw CtlException.error(CtlException.UNAVAILABLE, answer.reason());
         }
         if (call.isJson()) {
             call.print(answer.body().toString());
@@ -103,7 +104,7 @@ final class DefinitionVerbs {
         }
     }
 
-    private static Answer sendWithProgress(Call call, String path, Map<?, ?> definitions) {
+    private static NodeResponse sendWithProgress(Invocation call, String path, Map<?, ?> definitions) {
         ScheduledExecutorService timer =
                 Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "import progress"));
         // A question that fails ends only the questions.
@@ -117,7 +118,7 @@ final class DefinitionVerbs {
         }
     }
 
-    private static void sayProgress(Call call) {
+    private static void sayProgress(Invocation call) {
         for (JsonNode each : call.client().get("/node/imports")) {
             ImportProgress progress = ControlClient.JSON.treeToValue(each, ImportProgress.class);
             if (progress.total() >= PROGRESS_CHANGES_MIN
@@ -127,7 +128,7 @@ final class DefinitionVerbs {
         }
     }
 
-    private static void show(Call call, ImportReport report) {
+    private static void show(Invocation call, ImportReport report) {
         if (call.has("dry-run") || call.has("report")) {
             report.objects().forEach(each -> call.print(each.line()));
             call.print((report.isImported() ? "Imported: " : "Nothing was changed. An import would give: ")
@@ -139,7 +140,7 @@ final class DefinitionVerbs {
         }
     }
 
-    private static Map<?, ?> read(Call call, boolean isFromInput) {
+    private static Map<?, ?> read(Invocation call, boolean isFromInput) {
         String fault;
         try {
             byte[] file = isFromInput ? System.in.readAllBytes() : Files.readAllBytes(Path.of(call.argument(0)));
@@ -150,6 +151,7 @@ final class DefinitionVerbs {
         } catch (IOException | NotJsonException e) {
             fault = String.valueOf(e.getMessage());
         }
-        throw CtlFailure.error(CtlFailure.DATA, "Failed to deserialise input (format: JSON) (error: " + fault + ")");
+        throw CtlException.error(
+                CtlException.DATA, "Failed to deserialise input (format: JSON) (error: " + fault + ")");
     }
 }

@@ -7,10 +7,10 @@ import static io.leveret.ctl.verb.ErlangTerm.list;
 import static io.leveret.ctl.verb.ErlangTerm.string;
 import static io.leveret.ctl.verb.ErlangTerm.tuple;
 
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.client.UsageFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.CtlException;
+import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.Causes;
 import io.leveret.model.RabbitMq;
@@ -76,29 +76,29 @@ final class EvalVerbs {
     }
 
     /** Reads the file that the argument names, or standard input. */
-    private static String read(Call call) {
+    private static String read(Invocation call) {
         try (InputStream in =
                 call.arguments().isEmpty() ? System.in : Files.newInputStream(Path.of(call.argument(0)))) {
             byte[] bytes = in.readNBytes(EXPRESSION_BYTES_MAX + 1);
             if (bytes.length > EXPRESSION_BYTES_MAX) {
-                throw UsageFailure.badArgument("the expression is longer than 64 KiB");
+                throw UsageException.badArgument("the expression is longer than 64 KiB");
             }
             return new String(bytes, StandardCharsets.UTF_8);
         } catch (IOException e) {
-            throw UsageFailure.badArgument("cannot read the expression: " + Causes.describe(e));
+            throw UsageException.badArgument("cannot read the expression: " + Causes.describe(e));
         }
     }
 
-    private static void eval(Call call, String text) {
+    private static void eval(Invocation call, String text) {
         ErlangExpression expression = ErlangExpression.of(text);
         if (!expression.shape().endsWith(".")) {
-            throw CtlFailure.error(CtlFailure.USAGE, "syntax error: an expression must end with a full stop");
+            throw CtlException.error(CtlException.USAGE, "syntax error: an expression must end with a full stop");
         }
         ErlangTerm value = value(call, expression);
         call.tell(value.text(), HealthVerbs.result(call).set("value", value.json()));
     }
 
-    private static ErlangTerm value(Call call, ErlangExpression expression) {
+    private static ErlangTerm value(Invocation call, ErlangExpression expression) {
         return switch (expression.shape()) {
             case "rabbit_access_control:check_user_pass_login($,$)." -> login(call, expression);
             case "node()." -> fixed(call, atom(call.node()));
@@ -128,12 +128,12 @@ final class EvalVerbs {
     }
 
     /** Scripts take any answer as a sign of life, so the node is asked. */
-    private static ErlangTerm fixed(Call call, ErlangTerm value) {
+    private static ErlangTerm fixed(Invocation call, ErlangTerm value) {
         HealthVerbs.state(call);
         return value;
     }
 
-    private static ErlangTerm login(Call call, ErlangExpression expression) {
+    private static ErlangTerm login(Invocation call, ErlangExpression expression) {
         if (expression.strings().size() != 2) {
             throw unknown(call, expression.shape());
         }
@@ -149,7 +149,7 @@ final class EvalVerbs {
         return tuple(atom("ok"), tuple(atom("user"), binary(name), tags, list(backend)));
     }
 
-    private static ErlangTerm nodes(Call call, Predicate<JsonNode> which) {
+    private static ErlangTerm nodes(Invocation call, Predicate<JsonNode> which) {
         return atoms(call.client().get("/nodes").values().stream()
                 .filter(which)
                 .map(node -> node.path("name"))
@@ -160,11 +160,11 @@ final class EvalVerbs {
         return node.path("running").asBoolean(false);
     }
 
-    private static boolean isTarget(Call call, JsonNode node) {
+    private static boolean isTarget(Invocation call, JsonNode node) {
         return node.path("name").asString("").equals(call.node());
     }
 
-    private static CtlFailure unknown(Call call, String shape) {
+    private static CtlException unknown(Invocation call, String shape) {
         String advice = shape.contains("application:set_env")
                 ? "Put the setting into rabbitmq.conf, and restart the node"
                 : ALTERNATIVES
@@ -174,7 +174,8 @@ final class EvalVerbs {
                         .findFirst()
                         .map(words -> "Use '" + call.program() + " " + words.get(0) + "' instead")
                         .orElse("'" + call.program() + " help' lists the commands to use instead");
-        return CtlFailure.error(
-                CtlFailure.UNAVAILABLE, "Leveret runs on Java, and cannot evaluate this Erlang expression. " + advice);
+        return CtlException.error(
+                CtlException.UNAVAILABLE,
+                "Leveret runs on Java, and cannot evaluate this Erlang expression. " + advice);
     }
 }

@@ -1,9 +1,9 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
@@ -46,20 +46,20 @@ final class FeatureVerbs {
                         .withColumns(COLUMNS));
     }
 
-    private static void list(Call call) {
+    private static void list(Invocation call) {
         Listing listing = new Listing(call, Listing.columns(call, List.of("name", "state"), COLUMNS));
         JsonNode flags = call.client().get("/feature-flags");
         call.say("Listing feature flags ...");
         listing.addAll(flags).printStream();
     }
 
-    private static void listDeprecated(Call call) {
+    private static void listDeprecated(Invocation call) {
         call.client().get("/node");
         call.say("Listing deprecated features" + (call.has("used") ? " in use" : "") + " ...");
         new Listing(call, List.of()).printStream();
     }
 
-    private static void enable(Call call) {
+    private static void enable(Invocation call) {
         String name = call.argument(0);
         boolean isAll = name.equals("all");
         List<JsonNode> flags = call.client().get("/feature-flags").values().stream()
@@ -67,7 +67,7 @@ final class FeatureVerbs {
                 .toList();
         call.say(isAll ? "Enabling all feature flags ..." : "Enabling feature flag \"" + name + "\" ...");
         if (!isAll && flags.isEmpty()) {
-            throw CtlFailure.error(CtlFailure.USAGE, "This feature flag is not supported by node " + call.node());
+            throw CtlException.error(CtlException.USAGE, "This feature flag is not supported by node " + call.node());
         }
         for (JsonNode flag : flags) {
             if (!flag.path("state").asString("").equals("enabled")) {

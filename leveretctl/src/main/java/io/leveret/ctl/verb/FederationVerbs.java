@@ -1,10 +1,10 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.Answer;
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
@@ -52,7 +52,7 @@ final class FederationVerbs {
                         .withArguments("<link_id>"));
     }
 
-    private static void status(Call call) {
+    private static void status(Invocation call) {
         call.say("Listing federation links on node " + call.node() + "...");
         Listing listing = new Listing(call, List.copyOf(COLUMNS.keySet()));
         for (JsonNode link : call.client().get("/federation-links")) {
@@ -69,12 +69,12 @@ final class FederationVerbs {
         listing.printList();
     }
 
-    private static void restart(Call call) {
+    private static void restart(Invocation call) {
         String id = call.argument(0);
         call.say("Restarting federation link " + id + " on node " + call.node());
         for (JsonNode link : call.client().get("/federation-links")) {
             if (link.path("id").asString().equals(id)) {
-                Answer answer = call.client()
+                NodeResponse answer = call.client()
                         .ask(
                                 "POST",
                                 PercentEncoding.path(
@@ -84,6 +84,6 @@ final class FederationVerbs {
                 return;
             }
         }
-        throw CtlFailure.error(CtlFailure.UNAVAILABLE, "Link with the given ID was not found");
+        throw CtlException.error(CtlException.UNAVAILABLE, "Link with the given ID was not found");
     }
 }

@@ -1,12 +1,12 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.Answer;
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.client.UsageFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.CtlException;
+import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Group;
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.Invocation;
+import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import java.util.ArrayList;
@@ -75,32 +75,32 @@ final class HealthVerbs {
                         HealthVerbs::version));
     }
 
-    static ObjectNode result(Call call) {
-        return Texts.NODES.objectNode().put("result", "ok").put("node", call.node());
+    static ObjectNode result(Invocation call) {
+        return ValueFormatter.NODES.objectNode().put("result", "ok").put("node", call.node());
     }
 
-    static void passed(Call call, String doing, String sentence) {
+    static void passed(Invocation call, String doing, String sentence) {
         call.client().get("/node");
         call.say(doing);
-        call.tell(sentence, Texts.NODES.objectNode().put("result", "ok"));
+        call.tell(sentence, ValueFormatter.NODES.objectNode().put("result", "ok"));
     }
 
-    static Answer check(Call call, String... path) {
+    static NodeResponse check(Invocation call, String... path) {
         List<String> segments = new ArrayList<>(List.of("health", "checks"));
         segments.addAll(List.of(path));
-        Answer answer = call.client().ask("GET", PercentEncoding.path(segments.toArray(String[]::new)), null);
+        NodeResponse answer = call.client().ask("GET", PercentEncoding.path(segments.toArray(String[]::new)), null);
         return answer.status() == 503 && answer.body().has("status") ? answer : ControlClient.accepted(answer);
     }
 
     // ---- queues
 
-    private static void checkMirrors(Call call) {
-        Answer answer = check(call, "node-is-mirror-sync-critical");
+    private static void checkMirrors(Invocation call) {
+        NodeResponse answer = check(call, "node-is-mirror-sync-critical");
         call.say("Checking if node " + call.node() + " is critical for data safety of any classic mirrored queues ...");
         if (answer.isOk()) {
             call.tell(
                     "Node " + call.node() + " reported no classic mirrored queues without online synchronised mirrors",
-                    Texts.NODES.objectNode().put("result", "ok"));
+                    ValueFormatter.NODES.objectNode().put("result", "ok"));
             return;
         }
         throw critical(
@@ -110,8 +110,8 @@ final class HealthVerbs {
                 "would lose its only synchronised replica (master) if node " + call.node() + " is stopped");
     }
 
-    private static void checkQuorum(Call call) {
-        Answer answer = check(call, "node-is-quorum-critical");
+    private static void checkQuorum(Invocation call) {
+        NodeResponse answer = check(call, "node-is-quorum-critical");
         call.say("Checking if node " + call.node() + " is critical for quorum of any queues/streams ...");
         if (!answer.isOk()) {
             throw critical(
@@ -122,11 +122,11 @@ final class HealthVerbs {
         }
         call.tell(
                 "Node " + call.node() + " reported no quorum queues with minimum quorum",
-                Texts.NODES.objectNode().put("result", "ok"));
+                ValueFormatter.NODES.objectNode().put("result", "ok"));
     }
 
     /** Why a check has failed, and for which queues. */
-    static String finding(Answer answer) {
+    static String finding(NodeResponse answer) {
         return answer.reason() + "."
                 + SafetyVerbs.networkProblems(answer.body()).stream()
                         .map(line -> "\n" + line)
@@ -137,13 +137,13 @@ final class HealthVerbs {
     }
 
     /** A line for each queue. Without queues, or with network problems, the cluster itself is at risk. */
-    private static CtlFailure critical(Call call, Answer answer, String finding, String consequence) {
+    private static CtlException critical(Invocation call, NodeResponse answer, String finding, String consequence) {
         JsonNode queues = answer.body().path("queues");
-        ObjectNode findings = Texts.NODES.objectNode();
+        ObjectNode findings = ValueFormatter.NODES.objectNode();
         List<String> problems = SafetyVerbs.networkProblems(answer.body());
         boolean isAboutCluster = queues.isEmpty() || !problems.isEmpty();
         if (!problems.isEmpty()) {
-            findings.set("network_problems", Texts.of(problems));
+            findings.set("network_problems", ValueFormatter.of(problems));
         }
         findings.put("message", isAboutCluster ? answer.reason() : "Node " + call.node() + " reported " + finding)
                 .putArray("queues")
@@ -165,31 +165,31 @@ final class HealthVerbs {
 
     // ---- ports
 
-    static List<JsonNode> ownListeners(Call call) {
+    static List<JsonNode> ownListeners(Invocation call) {
         return call.client().get("/node/listeners").values().stream()
                 .sorted(Comparator.comparingInt(each -> each.path("port").asInt(0)))
                 .toList();
     }
 
-    private static void listeners(Call call) {
+    private static void listeners(Invocation call) {
         List<JsonNode> listeners = ownListeners(call);
         call.say("Asking node " + call.node() + " to report its protocol listeners ...");
         if (call.isJson()) {
             ObjectNode object = result(call);
             var list = object.putArray("listeners");
-            listeners.forEach(each -> list.add(ListenerLines.json(each)));
+            listeners.forEach(each -> list.add(ListenerFormatter.json(each)));
             call.print(object);
             return;
         }
-        listeners.forEach(each -> call.print(ListenerLines.text("Interface", each)));
+        listeners.forEach(each -> call.print(ListenerFormatter.text("Interface", each)));
     }
 
-    private static void checkPort(Call call) {
+    private static void checkPort(Invocation call) {
         String port = call.argument(0);
         if (!port.matches("\\+?[0-9]+")) {
-            throw UsageFailure.badArgument("Argument must be a positive integer");
+            throw UsageException.badArgument("Argument must be a positive integer");
         }
-        Answer answer = check(call, "port-listener", port);
+        NodeResponse answer = check(call, "port-listener", port);
         call.say("Asking node " + call.node() + " if there's an active listener on port " + port + " ...");
         if (!answer.isOk()) {
             throw call.failedCheck(
@@ -203,9 +203,9 @@ final class HealthVerbs {
                 result(call).put("port", port));
     }
 
-    private static void checkProtocol(Call call) {
+    private static void checkProtocol(Invocation call) {
         String protocol = call.argument(0);
-        Answer answer = check(call, "protocol-listener", protocol);
+        NodeResponse answer = check(call, "protocol-listener", protocol);
         call.say("Asking node " + call.node() + " if there's an active listener for protocol " + protocol + " ...");
         if (!answer.isOk()) {
             throw call.failedCheck(
@@ -222,61 +222,65 @@ final class HealthVerbs {
     }
 
     private static String words(JsonNode list) {
-        return list.values().stream().map(Texts::plain).distinct().collect(Collectors.joining(", "));
+        return list.values().stream().map(ValueFormatter::plain).distinct().collect(Collectors.joining(", "));
     }
 
     // ---- the broker
 
-    static String state(Call call) {
+    static String state(Invocation call) {
         return call.client().get("/node/process").path("state").asString("");
     }
 
-    private static String running(Call call) {
+    private static String running(Invocation call) {
         return "RabbitMQ on node " + call.node() + " is fully booted and running";
     }
 
-    private static void checkRunning(Call call) {
+    private static void checkRunning(Invocation call) {
         call.say("Checking if RabbitMQ is running on node " + call.node() + " ...");
         String state = state(call);
         if (!state.equals("running")) {
-            throw CtlFailure.error(CtlFailure.UNAVAILABLE, notRunning(call, state));
+            throw CtlException.error(CtlException.UNAVAILABLE, notRunning(call, state));
         }
-        call.tell(running(call), Texts.NODES.objectNode().put("message", running(call)));
+        call.tell(running(call), ValueFormatter.NODES.objectNode().put("message", running(call)));
     }
 
-    private static String notRunning(Call call, String state) {
+    private static String notRunning(Invocation call, String state) {
         return "RabbitMQ on node " + call.node()
                 + (state.equals("starting")
                         ? " is booting up"
                         : " is not running or has not fully booted yet (check with is_booting)");
     }
 
-    private static void isRunning(Call call) {
+    private static void isRunning(Invocation call) {
         call.say("Asking node " + call.node() + " for its status ...");
         String state = state(call);
         boolean isRunning = state.equals("running");
         String sentence = isRunning ? running(call) : notRunning(call, state);
-        call.tell(sentence, Texts.NODES.objectNode().put("result", isRunning).put("message", sentence));
+        call.tell(
+                sentence,
+                ValueFormatter.NODES.objectNode().put("result", isRunning).put("message", sentence));
     }
 
-    private static void isBooting(Call call) {
+    private static void isBooting(Invocation call) {
         call.say("Asking node " + call.node() + " for its boot status ...");
         boolean isBooting = state(call).equals("starting");
         String sentence = "RabbitMQ on node " + call.node()
                 + (isBooting
                         ? " is booting"
                         : " is fully booted (check with is_running), stopped or has not started booting yet");
-        call.tell(sentence, Texts.NODES.objectNode().put("result", isBooting).put("message", sentence));
+        call.tell(
+                sentence,
+                ValueFormatter.NODES.objectNode().put("result", isBooting).put("message", sentence));
     }
 
-    private static void version(Call call) {
+    private static void version(Invocation call) {
         JsonNode overview = call.client().get("/overview");
         call.say("Asking node " + call.node() + " for its RabbitMQ version...");
         String version = overview.path("rabbitmq_version").asString("");
         call.tell(version, result(call).put("value", version));
     }
 
-    private static void memory(Call call) {
+    private static void memory(Invocation call) {
         JsonNode memory =
                 call.client().get(PercentEncoding.path("nodes", call.node())).path("memory");
         call.say("Reporting memory breakdown on node " + call.node() + "...");
@@ -287,7 +291,7 @@ final class HealthVerbs {
                                 part.getValue().doubleValue())
                         .reversed())
                 .toList();
-        ObjectNode object = Texts.NODES.objectNode();
+        ObjectNode object = ValueFormatter.NODES.objectNode();
         for (Map.Entry<String, JsonNode> part : parts) {
             long bytes = part.getValue().longValue();
             double percent = Math.round(bytes / total * 10_000) / 100.0;

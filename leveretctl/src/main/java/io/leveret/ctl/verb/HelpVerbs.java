@@ -1,9 +1,9 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Help;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.RabbitMq;
@@ -31,7 +31,7 @@ final class HelpVerbs {
                         .withArguments("<prefix>"));
     }
 
-    private static void help(Call call, List<Verb> verbs) {
+    private static void help(Invocation call, List<Verb> verbs) {
         if (call.has("list-commands")) {
             call.print(Help.commands(verbs));
             return;
@@ -42,13 +42,13 @@ final class HelpVerbs {
         }
         Verb verb = Verb.find(verbs, call.argument(0));
         if (verb == null) {
-            throw CtlFailure.error(CtlFailure.USAGE, "\nCommand '" + call.argument(0) + "' not found.");
+            throw CtlException.error(CtlException.USAGE, "\nCommand '" + call.argument(0) + "' not found.");
         }
         call.print(Help.of(verb, call.program()));
     }
 
     /** Scripts compare the version of rabbitmqctl with 3.x. */
-    private static void version(Call call) {
+    private static void version(Invocation call) {
         String own = Objects.requireNonNullElse(HelpVerbs.class.getPackage().getImplementationVersion(), "unknown");
         String version = call.program().startsWith("rabbitmq") ? RabbitMq.VERSION : own;
         ObjectNode json = HealthVerbs.result(call);
@@ -56,7 +56,7 @@ final class HelpVerbs {
         call.tell(version, json);
     }
 
-    private static void autocomplete(Call call, List<Verb> verbs) {
+    private static void autocomplete(Invocation call, List<Verb> verbs) {
         verbs.stream()
                 .map(Verb::name)
                 .filter(name -> name.startsWith(call.argument(0)))

@@ -1,13 +1,13 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.Answer;
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.client.UsageFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.CtlException;
+import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Option;
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import java.io.IOException;
@@ -79,13 +79,13 @@ final class ListenerVerbs {
                         call -> change(call, "resume", "now accept client connections")));
     }
 
-    private static void change(Call call, String action, String effect) {
+    private static void change(Invocation call, String action, String effect) {
         ControlClient.accepted(call.client().ask("POST", "/node/listeners/" + action, null));
         call.say(
                 "Will " + action + " client connection listeners on node " + call.node() + ". The node will " + effect);
     }
 
-    private static void connect(Call call) {
+    private static void connect(Invocation call) {
         List<JsonNode> listeners = HealthVerbs.ownListeners(call);
         call.say("Testing TCP connections to all active listeners on node " + call.node() + " ...");
         String host =
@@ -93,18 +93,19 @@ final class ListenerVerbs {
         List<JsonNode> failed =
                 listeners.stream().filter(each -> !answers(host, each)).toList();
         if (!failed.isEmpty()) {
-            throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE,
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE,
                     "Connection to ports of the following listeners on node " + call.node() + " failed: \n"
                             + failed.stream()
-                                    .map(each -> ListenerLines.text("Interface", each))
+                                    .map(each -> ListenerFormatter.text("Interface", each))
                                     .collect(Collectors.joining("\n")));
         }
-        var json = Texts.NODES.objectNode().put("node", call.node()).put("result", "ok");
+        var json = ValueFormatter.NODES.objectNode().put("node", call.node()).put("result", "ok");
         var list = json.putArray("listeners");
-        listeners.forEach(each -> list.add(ListenerLines.json(each)));
-        String ports =
-                listeners.stream().map(each -> Texts.plain(each.path("port"))).collect(Collectors.joining(", "));
+        listeners.forEach(each -> list.add(ListenerFormatter.json(each)));
+        String ports = listeners.stream()
+                .map(each -> ValueFormatter.plain(each.path("port")))
+                .collect(Collectors.joining(", "));
         call.tell("Successfully connected to ports " + ports + " on node " + call.node() + ".", json);
     }
 
@@ -123,8 +124,8 @@ final class ListenerVerbs {
         }
     }
 
-    private static List<JsonNode> expiring(Call call, String path) {
-        Answer answer = call.client().ask("GET", path, null);
+    private static List<JsonNode> expiring(Invocation call, String path) {
+        NodeResponse answer = call.client().ask("GET", path, null);
         if (answer.status() != 503 || !answer.body().has("expired")) {
             ControlClient.accepted(answer);
         }
@@ -133,16 +134,16 @@ final class ListenerVerbs {
 
     private static String line(JsonNode certificate) {
         return "Interface: " + certificate.path("interface").asString("") + ", port: "
-                + Texts.plain(certificate.path("port"))
+                + ValueFormatter.plain(certificate.path("port"))
                 + ", file: " + certificate.path("certfile").asString("") + ", expires on: "
                 + certificate.path("certfile_expires_on").asString("");
     }
 
-    private static void certificates(Call call) {
+    private static void certificates(Invocation call) {
         List<JsonNode> all = expiring(call, EVER);
         call.say("Certificates of node " + call.node() + " ...");
         if (call.isJson()) {
-            var json = Texts.NODES.arrayNode();
+            var json = ValueFormatter.NODES.arrayNode();
             all.forEach(json::add);
             call.print(json);
             return;
@@ -151,12 +152,12 @@ final class ListenerVerbs {
                 all.isEmpty() ? "(none)" : all.stream().map(ListenerVerbs::line).collect(Collectors.joining("\n")));
     }
 
-    private static void checkExpiration(Call call) {
+    private static void checkExpiration(Invocation call) {
         String within = call.options().getOrDefault("within", "4");
         String unit = call.options().getOrDefault("unit", "weeks");
         if (!within.matches("[0-9]{1,5}")
                 || !List.of("days", "weeks", "months", "years").contains(unit.toLowerCase(Locale.ROOT))) {
-            throw UsageFailure.badArgument("--within must be a number, and --unit one of days, weeks, months, years");
+            throw UsageException.badArgument("--within must be a number, and --unit one of days, weeks, months, years");
         }
         List<JsonNode> expiring = expiring(
                 call,
@@ -165,19 +166,19 @@ final class ListenerVerbs {
         call.say("Checking certificate expiration on node " + call.node() + " ...");
         String period = within + " " + (within.equals("1") ? unit.substring(0, unit.length() - 1) : unit);
         if (!expiring.isEmpty()) {
-            throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE,
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE,
                     "These certificates expire within " + period + ":\n"
                             + expiring.stream().map(ListenerVerbs::line).collect(Collectors.joining("\n")));
         }
         call.tell(
                 "No certificates are expiring within " + period + ".",
-                Texts.NODES.objectNode().put("result", "ok"));
+                ValueFormatter.NODES.objectNode().put("result", "ok"));
     }
 
     /** Reads a list from the TLS settings of this Java, which nodes have, too. */
     @FunctionalInterface
-    private interface Part {
+    private interface TlsParameterExtractor {
         String[] of(SSLParameters parameters);
     }
 
@@ -189,17 +190,17 @@ final class ListenerVerbs {
                 .toArray(String[]::new);
     }
 
-    private static void parameters(Call call, String what, Part part) {
+    private static void parameters(Invocation call, String what, TlsParameterExtractor part) {
         List<String> names;
         try {
             names = List.of(part.of(SSLContext.getDefault().getDefaultSSLParameters()));
         } catch (NoSuchAlgorithmException e) {
-            throw CtlFailure.error(CtlFailure.SOFTWARE, "This Java has no TLS: " + e.getMessage());
+            throw CtlException.error(CtlException.SOFTWARE, "This Java has no TLS: " + e.getMessage());
         }
         call.say("Listing all " + what + " supported by the runtime...");
         if (call.isJson()) {
             String key = what.substring(what.indexOf(' ') + 1);
-            call.print(Texts.NODES.objectNode().set(key, Texts.of(names)));
+            call.print(ValueFormatter.NODES.objectNode().set(key, ValueFormatter.of(names)));
             return;
         }
         names.forEach(call::print);

@@ -1,13 +1,13 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Await;
-import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import java.util.HashMap;
@@ -180,7 +180,7 @@ public final class ListingVerbs {
     }
 
     private static void rows(
-            Call call, List<String> columns, JsonNode views, BiFunction<JsonNode, String, JsonNode> value) {
+            Invocation call, List<String> columns, JsonNode views, BiFunction<JsonNode, String, JsonNode> value) {
         Listing listing = new Listing(call, columns);
         for (JsonNode view : views) {
             Map<String, JsonNode> row = new HashMap<>();
@@ -191,18 +191,18 @@ public final class ListingVerbs {
     }
 
     /** The list. It is empty for a vhost that does not exist, as in rabbitmqctl. */
-    private static JsonNode ofVhost(Call call, String kind) {
-        ControlClient.Answer answer = call.client()
+    private static JsonNode ofVhost(Invocation call, String kind) {
+        ControlClient.NodeResponse answer = call.client()
                 .ask(
                         "GET",
                         PercentEncoding.path(kind, call.vhost()) + (call.has("internal") ? "?internal=true" : ""),
                         null);
         return answer.isMissing()
-                ? Texts.NODES.arrayNode()
+                ? ValueFormatter.NODES.arrayNode()
                 : ControlClient.accepted(answer).body();
     }
 
-    private static void queues(Call call) {
+    private static void queues(Invocation call) {
         List<String> columns = Listing.columns(call, List.of("name", "messages"), QUEUE_COLUMNS);
         Predicate<JsonNode> isShown = queue -> {
             boolean isAny = call.has("online") == call.has("offline");
@@ -222,14 +222,14 @@ public final class ListingVerbs {
         call.say("Listing queues for vhost " + call.vhost() + " ...");
         rows(call, columns, shown, ListingVerbs::queueValue);
         if (lacksFigures.test(shown)) {
-            throw CtlFailure.error(
-                    CtlFailure.TIMED_OUT,
+            throw CtlException.error(
+                    CtlException.TIMED_OUT,
                     "Some queues did not respond, so their columns are empty. See list_unresponsive_queues");
         }
     }
 
-    private static JsonNode queues(Call call, Predicate<JsonNode> isShown) {
-        var shown = Texts.NODES.arrayNode();
+    private static JsonNode queues(Invocation call, Predicate<JsonNode> isShown) {
+        var shown = ValueFormatter.NODES.arrayNode();
         ofVhost(call, "queues").values().stream().filter(isShown).forEach(shown::add);
         return shown;
     }
@@ -248,7 +248,7 @@ public final class ListingVerbs {
         return !state.equals("down") && !state.equals("stopped");
     }
 
-    private static void unresponsive(Call call) {
+    private static void unresponsive(Invocation call) {
         List<String> columns = Listing.columns(call, List.of("name"), QUEUE_COLUMNS);
         JsonNode shown = queues(call, ListingVerbs::isUnresponsive);
         call.say("Listing unresponsive queues for vhost " + call.vhost() + " ...");
@@ -258,21 +258,21 @@ public final class ListingVerbs {
     private static JsonNode queueValue(JsonNode queue, String column) {
         String leader = queue.path("node").asString("");
         return switch (column) {
-            case "pid" -> Texts.of(leader.isEmpty() ? "" : Pids.ofQueue(queue, leader));
+            case "pid" -> ValueFormatter.of(leader.isEmpty() ? "" : Pids.ofQueue(queue, leader));
             case "slave_pids", "mirror_pids" -> pids(queue, queue.path("slave_nodes"));
             case "synchronised_slave_pids", "synchronised_mirror_pids" ->
                 pids(queue, queue.path("synchronised_slave_nodes"));
             case "owner_pid" ->
                 queue.has("owner_pid_details")
-                        ? Texts.of(Pids.ofChannel(
+                        ? ValueFormatter.of(Pids.ofChannel(
                                 leader,
                                 queue.path("owner_pid_details").path("name").asString("")))
-                        : Texts.of("");
+                        : ValueFormatter.of("");
             case "policy", "operator_policy" -> queue.path(column);
-            case "disk_reads", "disk_writes" -> Texts.of(0);
-            case "fault" -> Texts.of(faults(queue));
+            case "disk_reads", "disk_writes" -> ValueFormatter.of(0);
+            case "fault" -> ValueFormatter.of(faults(queue));
             case "state" ->
-                Texts.of(
+                ValueFormatter.of(
                         queue.path("state").asString("").equals("idle")
                                 ? "running"
                                 : queue.path("state").asString(""));
@@ -290,34 +290,34 @@ public final class ListingVerbs {
 
     private static JsonNode pids(JsonNode queue, JsonNode nodes) {
         if (!nodes.isArray()) {
-            return Texts.of("");
+            return ValueFormatter.of("");
         }
-        return Texts.of(nodes.values().stream()
+        return ValueFormatter.of(nodes.values().stream()
                 .map(node -> Pids.ofQueue(queue, node.asString("")))
                 .toList());
     }
 
-    private static void exchanges(Call call) {
+    private static void exchanges(Invocation call) {
         List<String> columns = Listing.columns(call, List.of("name", "type"), EXCHANGE_COLUMNS);
         JsonNode exchanges = ofVhost(call, "exchanges");
         call.say("Listing exchanges for vhost " + call.vhost() + " ...");
         rows(call, columns, exchanges, JsonNode::path);
     }
 
-    private static void bindings(Call call) {
+    private static void bindings(Invocation call) {
         List<String> columns = Listing.columns(call, BINDING_COLUMNS, Set.copyOf(BINDING_COLUMNS));
         JsonNode bindings = ofVhost(call, "bindings");
         call.say("Listing bindings for vhost " + call.vhost() + "...");
         rows(call, columns, bindings, (binding, column) -> switch (column) {
             case "source_name" -> binding.path("source");
-            case "source_kind" -> Texts.of("exchange");
+            case "source_kind" -> ValueFormatter.of("exchange");
             case "destination_name" -> binding.path("destination");
             case "destination_kind" -> binding.path("destination_type");
             default -> binding.path(column);
         });
     }
 
-    private static void connections(Call call) {
+    private static void connections(Invocation call) {
         List<String> columns =
                 Listing.columns(call, List.of("user", "peer_host", "peer_port", "state"), CONNECTION_COLUMNS);
         JsonNode all = call.client().get("/connections");
@@ -325,9 +325,9 @@ public final class ListingVerbs {
         connections(call, columns, all);
     }
 
-    private static void stompConnections(Call call) {
+    private static void stompConnections(Invocation call) {
         List<String> columns = Listing.columns(call, List.of("name", "protocol"), CONNECTION_COLUMNS);
-        var stomp = Texts.NODES.arrayNode();
+        var stomp = ValueFormatter.NODES.arrayNode();
         call.client().get("/connections").values().stream()
                 .filter(each -> protocol(each).contains("STOMP"))
                 .forEach(stomp::add);
@@ -341,15 +341,15 @@ public final class ListingVerbs {
         return words.contains("STOMP") ? words.replaceFirst("(.*) ([0-9])\\.([0-9])", "{'$1',{$2,$3}}") : "{0,9,1}";
     }
 
-    private static void connections(Call call, List<String> columns, JsonNode connections) {
+    private static void connections(Invocation call, List<String> columns, JsonNode connections) {
         rows(call, columns, connections, (connection, column) -> switch (column) {
-            case "pid" -> Texts.of(Pids.ofConnection(connection));
-            case "protocol" -> Texts.of(protocol(connection));
+            case "pid" -> ValueFormatter.of(Pids.ofConnection(connection));
+            case "protocol" -> ValueFormatter.of(protocol(connection));
             default -> connection.path(column);
         });
     }
 
-    private static void channels(Call call) {
+    private static void channels(Invocation call) {
         List<String> columns = Listing.columns(
                 call, List.of("pid", "user", "consumer_count", "messages_unacknowledged"), CHANNEL_COLUMNS);
         JsonNode channels = call.client().get("/channels");
@@ -357,9 +357,10 @@ public final class ListingVerbs {
         rows(call, columns, channels, (channel, column) -> {
             String node = channel.path("node").asString("");
             return switch (column) {
-                case "pid" -> Texts.of(Pids.ofChannel(node, channel.path("name").asString("")));
+                case "pid" ->
+                    ValueFormatter.of(Pids.ofChannel(node, channel.path("name").asString("")));
                 case "connection" ->
-                    Texts.of(Pids.ofChannel(
+                    ValueFormatter.of(Pids.ofChannel(
                             node,
                             channel.path("connection_details").path("name").asString("")));
                 default -> channel.path(column);
@@ -367,7 +368,7 @@ public final class ListingVerbs {
         });
     }
 
-    private static void consumers(Call call) {
+    private static void consumers(Invocation call) {
         List<String> columns = Listing.columns(
                 call,
                 List.of(
@@ -384,7 +385,7 @@ public final class ListingVerbs {
         rows(call, columns, consumers, (consumer, column) -> switch (column) {
             case "queue_name" -> consumer.path("queue").path("name");
             case "channel_pid" ->
-                Texts.of(Pids.ofChannel(
+                ValueFormatter.of(Pids.ofChannel(
                         consumer.path("channel_details").path("node").asString(""),
                         consumer.path("channel_details").path("name").asString("")));
             default -> consumer.path(column);

@@ -1,13 +1,13 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Await;
-import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.NamePattern;
 import io.leveret.ctl.command.Option;
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import java.util.List;
 import java.util.Map;
@@ -61,20 +61,20 @@ public final class LogVerbs {
                                         "Prints only the events whose type matches this regular expression")));
     }
 
-    private static void location(Call call) {
+    private static void location(Invocation call) {
         String place = call.client().get("/node/runtime").path("log").asString("");
         call.say("Log file location(s) on node " + call.node() + " ...");
         call.tell(
                 place,
-                Texts.NODES
+                ValueFormatter.NODES
                         .objectNode()
                         .put("result", "ok")
                         .put("value", place)
                         .put("node_name", call.node())
-                        .set("paths", Texts.of(List.of(place))));
+                        .set("paths", ValueFormatter.of(List.of(place))));
     }
 
-    private static void tail(Call call) {
+    private static void tail(Invocation call) {
         int count = call.positive("number", LINES);
         JsonNode slice = call.client().get("/node/log?last=" + count);
         call.say("Last " + count + " log lines on node " + call.node() + " ...");
@@ -88,23 +88,25 @@ public final class LogVerbs {
         slice.path("items").forEach(line -> call.print(line.asString("")));
     }
 
-    private static void stream(Call call) {
+    private static void stream(Invocation call) {
         follow(call, "/node/log", () -> call.say("Streaming logs from node " + call.node() + " ..."), slice -> {
             long missed = slice.path("missed").asLong(0);
             if (missed > 0) {
                 String note = "(" + missed + " lines skipped: the log is written faster than it can be streamed)";
-                call.tell(note, Texts.of(note));
+                call.tell(note, ValueFormatter.of(note));
             }
             slice.path("items").forEach(line -> call.tell(line.asString(""), line));
         });
     }
 
-    private static void events(Call call) {
+    private static void events(Invocation call) {
         NamePattern wanted = new NamePattern("--pattern", call.options().getOrDefault("pattern", ""));
         follow(call, "/node/events", () -> {}, slice -> {
             if (slice.path("missed").asLong(0) > 0) {
-                call.print(
-                        Texts.NODES.objectNode().put("event", "events_missed").set("count", slice.path("missed")));
+                call.print(ValueFormatter.NODES
+                        .objectNode()
+                        .put("event", "events_missed")
+                        .set("count", slice.path("missed")));
             }
             slice.path("items").values().stream()
                     .filter(event -> wanted.test(event.path("event").asString("")))
@@ -117,7 +119,7 @@ public final class LogVerbs {
      *
      * @param begun runs when all that follows will be seen
      */
-    private static void follow(Call call, String path, Runnable begun, Consumer<JsonNode> slices) {
+    private static void follow(Invocation call, String path, Runnable begun, Consumer<JsonNode> slices) {
         int seconds = "infinity".equals(call.option("duration"))
                 ? Integer.MAX_VALUE
                 : call.positive("duration", Integer.MAX_VALUE);
@@ -131,7 +133,7 @@ public final class LogVerbs {
         });
     }
 
-    private static void rotate(Call call) {
+    private static void rotate(Invocation call) {
         JsonNode answer = ControlClient.accepted(call.client().ask("POST", "/node/log/rotate", null))
                 .body();
         call.say("Rotating logs for node " + call.node() + " ...");
@@ -142,11 +144,11 @@ public final class LogVerbs {
         }
     }
 
-    private static void setLevel(Call call) {
+    private static void setLevel(Invocation call) {
         String level = call.argument(0);
         if (!LEVELS.contains(level) && !NAMES_OF_NODE.containsValue(level)) {
-            throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE,
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE,
                     "level " + level + " is not supported. Try one of " + String.join(", ", LEVELS));
         }
         ControlClient.accepted(

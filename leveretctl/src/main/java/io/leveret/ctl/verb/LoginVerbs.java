@@ -1,8 +1,8 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
@@ -49,12 +49,12 @@ final class LoginVerbs {
                         call -> track(call, "DELETE", "Disabling")));
     }
 
-    private static void track(Call call, String method, String doing) {
+    private static void track(Invocation call, String method, String doing) {
         ControlClient.accepted(call.client().ask(method, "/node/login-sources", null));
         call.say(doing + " authentication attempt source tracking ...");
     }
 
-    private static void list(Call call) {
+    private static void list(Invocation call) {
         boolean isBySource = call.has("by-source");
         String path = PercentEncoding.path("auth", "attempts", call.node());
         JsonNode rows = call.client().get(isBySource ? path + "/source" : path);
@@ -67,7 +67,7 @@ final class LoginVerbs {
         new Listing(call, isBySource ? COUNTS_BY_SOURCE : COUNTS).addAll(rows).printList();
     }
 
-    private static void resetAttempts(Call call) {
+    private static void resetAttempts(Invocation call) {
         ControlClient.accepted(
                 call.client().ask("DELETE", PercentEncoding.path("auth", "attempts", call.node()), null));
         call.say("Reset auth attempt metrics on node " + call.node() + " ...");

@@ -1,10 +1,10 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ClusterSecret;
-import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Option;
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.control.ControlSignature;
 import java.nio.charset.StandardCharsets;
@@ -55,19 +55,19 @@ final class MachineVerbs {
                         MachineVerbs::secretHash));
     }
 
-    private static void arguments(Call call) {
+    private static void arguments(Invocation call) {
         JsonNode arguments = call.client().get("/node/runtime").path("arguments");
         call.say("Command line arguments of node " + call.node() + " ...");
-        call.tell(arguments.values().stream().map(Texts::plain).collect(Collectors.joining("\n")), arguments);
+        call.tell(arguments.values().stream().map(ValueFormatter::plain).collect(Collectors.joining("\n")), arguments);
     }
 
-    private static void variables(Call call) {
+    private static void variables(Invocation call) {
         JsonNode variables = call.client().get("/node/runtime").path("variables");
         call.say("Listing RabbitMQ-specific environment variables defined on node " + call.node() + "...");
         call.tell(lines(variables, "="), variables);
     }
 
-    private static void interfaces(Call call) {
+    private static void interfaces(Invocation call) {
         JsonNode all = call.client().get("/node/interfaces");
         call.say("Asking node " + call.node() + " to report its network interfaces ...");
         call.tell(
@@ -77,7 +77,7 @@ final class MachineVerbs {
                 all);
     }
 
-    private static void resolver(Call call) {
+    private static void resolver(Invocation call) {
         JsonNode resolver = call.client().get("/node/resolver");
         call.say("Asking node " + call.node() + " for its effective hostname resolver configuration...");
         call.tell(lines(resolver, ": "), resolver);
@@ -88,24 +88,24 @@ final class MachineVerbs {
         List<String> lines = new ArrayList<>();
         for (Map.Entry<String, JsonNode> member : object.properties()) {
             Iterable<JsonNode> values = member.getValue().isArray() ? member.getValue() : List.of(member.getValue());
-            values.forEach(each -> lines.add(member.getKey() + separator + Texts.plain(each)));
+            values.forEach(each -> lines.add(member.getKey() + separator + ValueFormatter.plain(each)));
         }
         return String.join("\n", lines);
     }
 
-    private static void secretSource(Call call) {
+    private static void secretSource(Invocation call) {
         String source = new ClusterSecret(call.environment(), call.options()).source();
         call.tell(
                 "The cluster secret comes from " + source,
-                Texts.NODES.objectNode().put("source", source));
+                ValueFormatter.NODES.objectNode().put("source", source));
     }
 
     /** Asks no node, because one with another secret would not answer. */
-    private static void secretHash(Call call) {
+    private static void secretHash(Invocation call) {
         // The plain hash of a long secret is its key for HMAC, so that must not be shown.
         String marked = "fingerprint of " + new ClusterSecret(call.environment(), call.options()).read();
         String hash = ControlSignature.digest(marked.getBytes(StandardCharsets.UTF_8));
         call.say("Hash of the cluster secret that this CLI uses ...");
-        call.tell(hash, Texts.NODES.objectNode().put("result", "ok").put("value", hash));
+        call.tell(hash, ValueFormatter.NODES.objectNode().put("result", "ok").put("value", hash));
     }
 }

@@ -1,13 +1,13 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.client.NodeAddress;
-import io.leveret.ctl.client.UsageFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Option;
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import java.net.HttpURLConnection;
@@ -76,23 +76,23 @@ final class MemberVerbs {
     }
 
     /** Fails in the words of RabbitMQ while the broker runs. */
-    static void requireStopped(Call call) {
+    static void requireStopped(Invocation call) {
         if (!isStopped(call)) {
-            throw new UsageFailure(NOT_STOPPED);
+            throw new UsageException(NOT_STOPPED);
         }
     }
 
-    private static boolean isStopped(Call call) {
+    private static boolean isStopped(Invocation call) {
         return HealthVerbs.state(call).equals("stopped");
     }
 
     /** As in RabbitMQ 3.13, a broker that runs is stopped for the join, and started again: here only without queues. */
-    private static void join(Call call) {
+    private static void join(Invocation call) {
         boolean isStopped = isStopped(call);
         NodeAddress other = call.addressOf(call.argument(0));
         call.say("Clustering node " + call.node() + " with " + other.node());
         if (other.node().equals(call.node())) {
-            throw CtlFailure.error(CtlFailure.SOFTWARE, "Error: cannot cluster node with itself: " + call.node());
+            throw CtlException.error(CtlException.SOFTWARE, "Error: cannot cluster node with itself: " + call.node());
         }
         if (call.has("ram")) {
             call.print(NO_RAM);
@@ -103,7 +103,7 @@ final class MemberVerbs {
             call.print(ALREADY_MEMBER);
         } else if (!call.client().isRunning() || hasQueues(call)) {
             // The stop would drop transient messages, and a join in the wrong direction would reset a node in use.
-            throw new UsageFailure(NOT_STOPPED + "\nThe node may have queues, and a join deletes its definitions.");
+            throw new UsageException(NOT_STOPPED + "\nThe node may have queues, and a join deletes its definitions.");
         } else {
             // A mistyped name must not cost the clients their connections.
             call.client().at(other).get("/node");
@@ -116,11 +116,11 @@ final class MemberVerbs {
         }
     }
 
-    private static boolean hasQueues(Call call) {
+    private static boolean hasQueues(Invocation call) {
         return !call.client().get("/queues?disable_stats=true").isEmpty();
     }
 
-    private static void joinWhileStopped(Call call, NodeAddress other) {
+    private static void joinWhileStopped(Invocation call, NodeAddress other) {
         if (change(call, "join_cluster", Map.of("control", other.host() + ":" + other.port()))
                 .has("already_member")) {
             call.print(ALREADY_MEMBER);
@@ -133,19 +133,19 @@ final class MemberVerbs {
                         && each.path("running").asBoolean(false));
     }
 
-    private static void update(Call call) {
+    private static void update(Invocation call) {
         requireStopped(call);
         NodeAddress seed = call.addressOf(call.argument(0));
         call.say("Will seed " + call.node() + " from " + seed.node() + " on next start");
         change(call, "update_cluster_nodes", Map.of("control", seed.host() + ":" + seed.port()));
     }
 
-    private static void rename(Call call) {
+    private static void rename(Invocation call) {
         List<String> names = call.arguments().stream()
                 .map(each -> call.addressOf(each).node())
                 .toList();
         if (names.size() % 2 != 0) {
-            throw UsageFailure.badArgument("Argument list should contain even number of nodes");
+            throw UsageException.badArgument("Argument list should contain even number of nodes");
         }
         requireStopped(call);
         for (int i = 0; i < names.size(); i += 2) {
@@ -161,13 +161,13 @@ final class MemberVerbs {
         }
     }
 
-    private static void reset(Call call, String action, String doing) {
+    private static void reset(Invocation call, String action, String doing) {
         requireStopped(call);
         call.say(doing + " node " + call.node() + " ...");
         change(call, action, Map.of());
     }
 
-    private static JsonNode change(Call call, String action, Map<String, String> body) {
+    private static JsonNode change(Invocation call, String action, Map<String, String> body) {
         // The node has a time limit of its own, after which it says what was in the way.
         ControlClient client =
                 call.has("timeout") ? call.client() : call.client().withoutTimeout();
@@ -184,12 +184,13 @@ final class MemberVerbs {
     }
 
     /** Asks a running node to forget another one. */
-    private static void forget(Call call) {
+    private static void forget(Invocation call) {
         boolean isOffline = call.has("offline");
         if (isOffline && !isStopped(call)) {
-            throw new UsageFailure("Error: this command requires the target node to be stopped.");
+            throw new UsageException("Error: this command requires the target node to be stopped.");
         }
-        JsonNode nodes = isOffline ? Texts.NODES.arrayNode() : call.client().get("/nodes");
+        JsonNode nodes =
+                isOffline ? ValueFormatter.NODES.arrayNode() : call.client().get("/nodes");
         String name = call.addressOf(call.argument(0)).node();
         String path = isOffline
                 ? PercentEncoding.path("node", "process", "members", name)
@@ -201,8 +202,8 @@ final class MemberVerbs {
         }
         call.say("Removing node " + name + " from the cluster");
         if (runsIn(nodes, name)) {
-            throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE,
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE,
                     "RabbitMQ on node " + name + " must be stopped with '" + call.program() + " -n " + name
                             + " stop_app' before it can be removed");
         }
@@ -211,10 +212,10 @@ final class MemberVerbs {
                 call.client().ask("DELETE", path + "?lose=" + (call.has("force") ? "anything" : "nothing"), null));
     }
 
-    private static void printLosses(Call call, ControlClient.Answer answer) {
+    private static void printLosses(Invocation call, ControlClient.NodeResponse answer) {
         if (answer.status() == HttpURLConnection.HTTP_NOT_FOUND) {
-            throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE, "{:not_a_cluster_node, 'The node selected is not in the cluster.'}");
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE, "{:not_a_cluster_node, 'The node selected is not in the cluster.'}");
         }
         for (JsonNode queue : ControlClient.accepted(answer).body().path("only_copies")) {
             call.print("Queue '" + queue.path("name").asString("") + "' in vhost '"
@@ -228,10 +229,10 @@ final class MemberVerbs {
         }
     }
 
-    private static void changeType(Call call) {
+    private static void changeType(Invocation call) {
         String type = call.argument(0);
         if (!List.of("disc", "disk", "ram").contains(type)) {
-            throw UsageFailure.badArgument("The node type must be either disc or ram.");
+            throw UsageException.badArgument("The node type must be either disc or ram.");
         }
         requireStopped(call);
         call.print(type.equals("ram") ? NO_RAM : "Node type is already disc");

@@ -1,7 +1,7 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.client.UsageFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.UsageException;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Option;
 import java.util.Locale;
 import tools.jackson.databind.JsonNode;
@@ -10,7 +10,7 @@ import tools.jackson.databind.JsonNode;
 record MemoryUnit(String name, double bytes) {
     static final Option OPTION = Option.value("--unit", "<unit>", "bytes, kb, mb, gb (default) or tb");
 
-    static MemoryUnit of(Call call) {
+    static MemoryUnit of(Invocation call) {
         String name = call.options().getOrDefault("unit", "gb").toLowerCase(Locale.ROOT);
         return new MemoryUnit(
                 name,
@@ -20,7 +20,7 @@ record MemoryUnit(String name, double bytes) {
                     case "mb", "megabytes" -> 1e6;
                     case "gb", "gigabytes" -> 1e9;
                     case "tb", "terabytes" -> 1e12;
-                    default -> throw UsageFailure.badArgument("--unit must be bytes, kb, mb, gb or tb");
+                    default -> throw UsageException.badArgument("--unit must be bytes, kb, mb, gb or tb");
                 });
     }
 

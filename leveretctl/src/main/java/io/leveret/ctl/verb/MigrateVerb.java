@@ -1,11 +1,11 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.Answer;
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.client.UsageFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.CtlException;
+import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
@@ -63,7 +63,7 @@ final class MigrateVerb {
                         Option.flag("--force", "finish: abandons the migration, even if messages remain")));
     }
 
-    private static void run(Call call) {
+    private static void run(Invocation call) {
         switch (call.argument(0)) {
             case "check" -> check(call);
             case "start" -> start(call);
@@ -72,20 +72,20 @@ final class MigrateVerb {
             case "back" -> back(call);
             case "finish" -> finish(call);
             default ->
-                throw new UsageFailure("Error (argument validation): migrate has no step '" + call.argument(0)
+                throw new UsageException("Error (argument validation): migrate has no step '" + call.argument(0)
                         + "'. The steps are check, start, status, drain, back and finish");
         }
     }
 
     /** A missing migration has a reason of its own. */
-    private static Answer accepted(Answer answer) {
+    private static NodeResponse accepted(NodeResponse answer) {
         if (answer.isMissing()) {
-            throw CtlFailure.error(CtlFailure.DATA, answer.reason());
+            throw CtlException.error(CtlException.DATA, answer.reason());
         }
         return ControlClient.accepted(answer);
     }
 
-    private static void check(Call call) {
+    private static void check(Invocation call) {
         Map<String, Object> body = new LinkedHashMap<>();
         String file = call.option(FILE);
         if (file != null) {
@@ -93,12 +93,12 @@ final class MigrateVerb {
         } else {
             body.put(FROM, from(call));
         }
-        Answer answer = call.client().ask("POST", PATH + "/check", body);
+        NodeResponse answer = call.client().ask("POST", PATH + "/check", body);
         MigrationReport report = report(call, accepted(answer));
         long impossible = count(report, MigrationFinding.IMPOSSIBLE);
         if (impossible > 0) {
-            throw CtlFailure.error(
-                    CtlFailure.DATA,
+            throw CtlException.error(
+                    CtlException.DATA,
                     (impossible == 1 ? "1 object" : impossible + " objects")
                             + " cannot move: see the result 'not possible' above. Nothing was changed.");
         }
@@ -109,22 +109,22 @@ final class MigrateVerb {
         try {
             return ControlClient.JSON.readTree(Files.readAllBytes(Path.of(file)));
         } catch (IOException e) {
-            throw CtlFailure.error(CtlFailure.DATA, Causes.cannotRead(file, e));
+            throw CtlException.error(CtlException.DATA, Causes.cannotRead(file, e));
         } catch (JacksonException e) {
-            throw CtlFailure.error(CtlFailure.DATA, file + " is not JSON: " + e.getOriginalMessage());
+            throw CtlException.error(CtlException.DATA, file + " is not JSON: " + e.getOriginalMessage());
         }
     }
 
-    private static String from(Call call) {
+    private static String from(Invocation call) {
         String from = call.option(FROM);
         if (from == null) {
-            throw new UsageFailure("Error (argument validation): name the HTTP API of the source cluster:"
+            throw new UsageException("Error (argument validation): name the HTTP API of the source cluster:"
                     + " --from http://user:password@host:15672");
         }
         return from;
     }
 
-    private static void start(Call call) {
+    private static void start(Invocation call) {
         Map<String, Object> body = new LinkedHashMap<>();
         if (call.has(FROM)) {
             body.put(FROM, from(call));
@@ -133,7 +133,7 @@ final class MigrateVerb {
         if (amqp != null) {
             body.put(AMQP, List.of(amqp.split(",")));
         }
-        Answer answer = call.client().ask("POST", PATH, body);
+        NodeResponse answer = call.client().ask("POST", PATH, body);
         MigrationReport report = report(call, accepted(answer));
         if (report.test() != null) {
             call.say("The definitions are imported, and all queues are ready to migrate: " + report.test() + ".");
@@ -148,7 +148,7 @@ final class MigrateVerb {
     }
 
     /** Prints what needs attention, and a summary. */
-    private static MigrationReport report(Call call, Answer answer) {
+    private static MigrationReport report(Invocation call, NodeResponse answer) {
         MigrationReport report = ControlClient.JSON.treeToValue(answer.body(), MigrationReport.class);
         if (call.isJson()) {
             call.print(answer.body());
@@ -181,7 +181,7 @@ final class MigrateVerb {
         return report;
     }
 
-    private static void estimate(Call call, MigrationReport report) {
+    private static void estimate(Invocation call, MigrationReport report) {
         if (report.messages() == null && !call.has(FILE)) {
             call.say("The source cluster has no statistics for some queues. 'migrate status' counts their messages.");
         } else if (report.messages() != null && report.bytes() != null) {
@@ -205,7 +205,7 @@ final class MigrateVerb {
         return ControlClient.JSON.valueToTree(value == null ? "" : value);
     }
 
-    private static void status(Call call) {
+    private static void status(Invocation call) {
         JsonNode body = accepted(call.client().ask("GET", PATH, null)).body();
         if (call.isJson()) {
             call.print(body);
@@ -249,21 +249,21 @@ final class MigrateVerb {
         clients.printStream();
     }
 
-    private static void drain(Call call) {
+    private static void drain(Invocation call) {
         String pattern = call.arguments().size() > 1 ? call.argument(1) : ".*";
         accepted(call.client().ask("POST", PATH + "/drain", Map.of("pattern", pattern)));
         call.say("All messages of queues that match '" + pattern + "' are being drained. See 'migrate status'.");
     }
 
-    private static void back(Call call) {
+    private static void back(Invocation call) {
         accepted(call.client().ask("POST", PATH + "/back", null));
         call.say("Messages now flow back to the source cluster, as its consumers ask for them. Move the clients back,"
                 + " then 'migrate drain'.");
     }
 
-    private static void finish(Call call) {
+    private static void finish(Invocation call) {
         String query = call.has(FORCE) ? "?force=true" : call.has("ignore-clients") ? "?ignore-clients=true" : "";
-        Answer answer = accepted(call.client().ask("DELETE", PATH + query, null));
+        NodeResponse answer = accepted(call.client().ask("DELETE", PATH + query, null));
         MigrationReport report = ControlClient.JSON.treeToValue(answer.body(), MigrationReport.class);
         for (MigrationFinding each : report.findings()) {
             if (each.result().equals(MigrationFinding.IMPOSSIBLE)) {

@@ -1,8 +1,8 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.command.Call;
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.Invocation;
+import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.model.PercentEncoding;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -12,7 +12,7 @@ final class NodeStatus {
 
     private NodeStatus() {}
 
-    static void print(Call call) {
+    static void print(Invocation call) {
         ControlClient client = call.client();
         JsonNode node = client.get(PercentEncoding.path("nodes", call.node()));
         JsonNode overview = client.get("/overview");
@@ -21,7 +21,7 @@ final class NodeStatus {
         String state = client.state();
         if (call.isJson()) {
             ObjectNode json = json(call, node, overview, vhosts).put("state", state);
-            json.set("alarms", AlarmLines.json(nodes));
+            json.set("alarms", AlarmFormatter.json(nodes));
             call.print(json);
             return;
         }
@@ -33,7 +33,7 @@ final class NodeStatus {
     }
 
     /** Comes first, because the other lines of a paused node look as usual. */
-    static void warnIfPaused(Call call, String state) {
+    static void warnIfPaused(Invocation call, String state) {
         if (state.equals("paused")) {
             call.print(heading("Paused"));
             call.print(
@@ -45,7 +45,7 @@ final class NodeStatus {
         }
     }
 
-    private static void runtime(Call call, JsonNode node, JsonNode overview) {
+    private static void runtime(Invocation call, JsonNode node, JsonNode overview) {
         call.print(heading("Runtime"));
         call.print("OS PID: " + node.path("os_pid").asString(""));
         call.print("OS: Linux");
@@ -59,7 +59,7 @@ final class NodeStatus {
                 + node.path("net_ticktime").asInt(0));
     }
 
-    private static void storage(Call call, JsonNode node, JsonNode nodes) {
+    private static void storage(Invocation call, JsonNode node, JsonNode nodes) {
         MemoryUnit unit = MemoryUnit.of(call);
         call.print("\n" + heading("Plugins"));
         call.print("Enabled plugins:\n");
@@ -71,7 +71,7 @@ final class NodeStatus {
         call.print("\n" + heading("Log file(s)"));
         node.path("log_files").forEach(each -> call.print(" * " + each.asString("")));
         call.print("\n" + heading("Alarms"));
-        call.print(AlarmLines.text(nodes));
+        call.print(AlarmFormatter.text(nodes));
         call.print("\n" + heading("Memory"));
         call.print("Total memory used: " + unit.format(node.path("mem_used")));
         call.print(
@@ -81,24 +81,26 @@ final class NodeStatus {
             call.print("Heap: " + unit.format(node.path("heap_used")) + " of " + unit.format(node.path("heap_max")));
         }
         call.print("\n" + heading("File Descriptors"));
-        call.print("Total: " + Texts.plain(node.path("fd_used")) + ", limit: " + Texts.plain(node.path("fd_total")));
-        call.print("Sockets: " + Texts.plain(node.path("sockets_used")) + ", limit: "
-                + Texts.plain(node.path("sockets_total")));
+        call.print("Total: " + ValueFormatter.plain(node.path("fd_used")) + ", limit: "
+                + ValueFormatter.plain(node.path("fd_total")));
+        call.print("Sockets: " + ValueFormatter.plain(node.path("sockets_used")) + ", limit: "
+                + ValueFormatter.plain(node.path("sockets_total")));
         call.print("\n" + heading("Free Disk Space"));
         call.print("Low free disk space watermark: " + unit.format(node.path("disk_free_limit")));
         call.print("Free disk space: " + unit.format(node.path("disk_free")));
     }
 
-    private static void totals(Call call, JsonNode overview, int vhosts) {
+    private static void totals(Invocation call, JsonNode overview, int vhosts) {
         call.print("\n" + heading("Totals"));
         call.print("Connection count: "
-                + Texts.plain(overview.path("object_totals").path("connections")));
-        call.print("Queue count: " + Texts.plain(overview.path("object_totals").path("queues")));
+                + ValueFormatter.plain(overview.path("object_totals").path("connections")));
+        call.print("Queue count: "
+                + ValueFormatter.plain(overview.path("object_totals").path("queues")));
         call.print("Virtual host count: " + vhosts);
         call.print("\n" + heading("Listeners"));
         for (JsonNode listener : overview.path("listeners")) {
             if (listener.path("node").asString("").equals(call.node())) {
-                call.print(ListenerLines.text("Interface", listener));
+                call.print(ListenerFormatter.text("Interface", listener));
             }
         }
     }
@@ -107,17 +109,17 @@ final class NodeStatus {
         return words + "\n";
     }
 
-    private static ObjectNode json(Call call, JsonNode node, JsonNode overview, int vhosts) {
-        ObjectNode json = Texts.NODES.objectNode();
+    private static ObjectNode json(Invocation call, JsonNode node, JsonNode overview, int vhosts) {
+        ObjectNode json = ValueFormatter.NODES.objectNode();
         json.put("data_directory", node.path("db_dir").asString(""));
         json.set("disk_free", node.path("disk_free"));
         json.set("disk_free_limit", node.path("disk_free_limit"));
         json.put("erlang_version", overview.path("erlang_full_version").asString(""));
         json.put("is_under_maintenance", UpgradeVerbs.isDrained(call));
-        var listeners = Texts.NODES.arrayNode();
+        var listeners = ValueFormatter.NODES.arrayNode();
         overview.path("listeners").values().stream()
                 .filter(listener -> listener.path("node").asString("").equals(call.node()))
-                .forEach(listener -> listeners.add(ListenerLines.json(listener)));
+                .forEach(listener -> listeners.add(ListenerFormatter.json(listener)));
         json.set("listeners", listeners);
         json.set("net_ticktime", node.path("net_ticktime"));
         json.put("os", "Linux");

@@ -1,14 +1,14 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.client.NodeUnreachable;
-import io.leveret.ctl.client.UsageFailure;
+import io.leveret.ctl.client.CtlException;
+import io.leveret.ctl.client.NodeUnreachableException;
+import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Await;
-import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
@@ -71,40 +71,40 @@ final class NodeVerbs {
                         NodeVerbs::healthCheck));
     }
 
-    private static void ping(Call call) {
+    private static void ping(Invocation call) {
         call.say("Will ping " + call.node() + ". This only checks if the OS process is running and registered with"
                 + " epmd. Timeout: 60000 ms.");
         try {
             call.client().state();
-        } catch (NodeUnreachable e) {
-            throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE, "Failed to connect and authenticate to " + call.node() + " in 60000 ms");
+        } catch (NodeUnreachableException e) {
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE, "Failed to connect and authenticate to " + call.node() + " in 60000 ms");
         }
         call.tell("Ping succeeded");
     }
 
-    private static void application(Call call, String action, String sentence) {
+    private static void application(Invocation call, String action, String sentence) {
         call.client().get("/node/process");
         call.say(sentence);
         ControlClient.accepted(call.client().ask("POST", "/node/process/" + action, null));
     }
 
-    private static void awaitStartup(Call call) {
+    private static void awaitStartup(Invocation call) {
         boolean isUp = Await.until(Await.seconds(call, AWAIT_SECONDS), call.client()::isRunning);
         if (!isUp) {
-            throw CtlFailure.error(
-                    CtlFailure.SOFTWARE, "timed out while waiting for node " + call.node() + " to start");
+            throw CtlException.error(
+                    CtlException.SOFTWARE, "timed out while waiting for node " + call.node() + " to start");
         }
     }
 
     /** A node may wait at its start for the same nodes as the caller. */
-    private static boolean isStarting(Call call) {
+    private static boolean isStarting(Invocation call) {
         return call.client().state().equals("starting");
     }
 
-    private static void awaitNodes(Call call) {
+    private static void awaitNodes(Invocation call) {
         if (!call.argument(0).matches("[0-9]{1,6}")) {
-            throw UsageFailure.badArgument("the count must be a positive integer");
+            throw UsageException.badArgument("the count must be a positive integer");
         }
         int count = Integer.parseInt(call.argument(0));
         call.say("Will wait for at least " + count + " nodes to join the cluster of " + call.node() + ". Timeout: "
@@ -117,38 +117,38 @@ final class NodeVerbs {
                                         .count()
                                 >= count);
         if (!isEnough) {
-            throw CtlFailure.error(
-                    CtlFailure.SOFTWARE,
+            throw CtlException.error(
+                    CtlException.SOFTWARE,
                     "Error: timed out while waiting. Not enough nodes joined " + call.node() + "'s cluster.");
         }
     }
 
-    private static void forceBoot(Call call) {
+    private static void forceBoot(Invocation call) {
         MemberVerbs.requireStopped(call);
         ControlClient.accepted(call.client().ask("POST", "/node/process/force_boot", null));
     }
 
-    private static void forceBootReport(Call call) {
+    private static void forceBootReport(Invocation call) {
         JsonNode lines = call.client().get("/node/process/force_boot");
         call.say("Listing the outcome for the queues of " + call.node() + " after force_boot ...");
         List<String> columns = List.of("vhost", "name", "outcome", "held", "came_back", "may_come_twice", "abandoned");
         new Listing(call, columns).addAll(lines).printStream();
     }
 
-    private static void setClusterName(Call call) {
+    private static void setClusterName(Invocation call) {
         call.client().get("/node");
         call.say("Setting cluster name to " + call.argument(0) + " ...");
         ControlClient.accepted(call.client()
-                .ask("PUT", "/cluster-name", Texts.NODES.objectNode().put("name", call.argument(0))));
+                .ask("PUT", "/cluster-name", ValueFormatter.NODES.objectNode().put("name", call.argument(0))));
     }
 
-    private static void healthCheck(Call call) {
+    private static void healthCheck(Invocation call) {
         JsonNode node = call.client().get("/node");
         call.say("Timeout: 70 seconds ...");
         call.say("Checking health of node " + call.node() + " ...");
         if (!node.path("state").asString("").equals("running")) {
-            throw CtlFailure.error(
-                    CtlFailure.SOFTWARE, "the node is " + node.path("state").asString("not running"));
+            throw CtlException.error(
+                    CtlException.SOFTWARE, "the node is " + node.path("state").asString("not running"));
         }
         call.print("Health check passed");
     }

@@ -1,13 +1,13 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.Answer;
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import java.util.List;
@@ -49,10 +49,10 @@ final class ParameterVerbs {
     }
 
     private static JsonNode value(String json) {
-        return Texts.NODES.objectNode().set("value", PolicyVerbs.parsed(json));
+        return ValueFormatter.NODES.objectNode().set("value", PolicyVerbs.parsed(json));
     }
 
-    private static void set(Call call) {
+    private static void set(Invocation call) {
         call.client().get("/node");
         call.say("Setting runtime parameter \"" + call.argument(1) + "\" for component \"" + call.argument(0)
                 + "\" to \"" + call.argument(2) + "\" in vhost \"" + call.vhost() + "\" ...");
@@ -61,10 +61,10 @@ final class ParameterVerbs {
                         "PUT",
                         PercentEncoding.path("parameters", call.argument(0), call.vhost(), call.argument(1)),
                         value(call.argument(2)))
-                .found(CtlFailure.noVhost(call.vhost()));
+                .found(CtlException.noVhost(call.vhost()));
     }
 
-    private static void clear(Call call) {
+    private static void clear(Invocation call) {
         call.client().get("/node");
         call.say("Clearing runtime parameter \"" + call.argument(1) + "\" for component \"" + call.argument(0)
                 + "\" on vhost \"" + call.vhost() + "\" ...");
@@ -75,30 +75,30 @@ final class ParameterVerbs {
                         null));
     }
 
-    private static void setGlobal(Call call) {
+    private static void setGlobal(Invocation call) {
         call.client().get("/node");
         call.say("Setting global runtime parameter \"" + call.argument(0) + "\" to \"" + call.argument(1) + "\" ...");
         ControlClient.accepted(call.client()
                 .ask("PUT", PercentEncoding.path("global-parameters", call.argument(0)), value(call.argument(1))));
     }
 
-    private static void clearGlobal(Call call) {
+    private static void clearGlobal(Invocation call) {
         call.client().get("/node");
         call.say("Clearing global runtime parameter \"" + call.argument(0) + "\" ...");
         cleared(call.client().ask("DELETE", PercentEncoding.path("global-parameters", call.argument(0)), null));
     }
 
-    private static void cleared(Answer answer) {
-        answer.found(CtlFailure.error(CtlFailure.UNAVAILABLE, "Parameter does not exist"));
+    private static void cleared(NodeResponse answer) {
+        answer.found(CtlException.error(CtlException.UNAVAILABLE, "Parameter does not exist"));
     }
 
-    private static void list(Call call) {
-        Answer answer = call.client().ask("GET", "/parameters", null);
+    private static void list(Invocation call) {
+        NodeResponse answer = call.client().ask("GET", "/parameters", null);
         call.say("Listing runtime parameters for vhost \"" + call.vhost() + "\" ...");
         if (call.client()
                 .ask("GET", PercentEncoding.path("vhosts", call.vhost()), null)
                 .isMissing()) {
-            throw CtlFailure.noVhost(call.vhost());
+            throw CtlException.noVhost(call.vhost());
         }
         Listing listing = new Listing(call, List.of("component", "name", "value"));
         ControlClient.accepted(answer).body().values().stream()
@@ -109,16 +109,16 @@ final class ParameterVerbs {
                         "name",
                         each.path("name"),
                         "value",
-                        Texts.of(Texts.sortedJson(each.path("value"))))));
+                        ValueFormatter.of(ValueFormatter.sortedJson(each.path("value"))))));
         listing.printList();
     }
 
-    private static void listGlobal(Call call) {
+    private static void listGlobal(Invocation call) {
         JsonNode parameters = call.client().get("/global-parameters");
         call.say("Listing global runtime parameters ...");
         Listing listing = new Listing(call, List.of("name", "value"));
-        parameters.forEach(each -> listing.add(
-                Map.of("name", each.path("name"), "value", Texts.of(Texts.sortedJson(each.path("value"))))));
+        parameters.forEach(each -> listing.add(Map.of(
+                "name", each.path("name"), "value", ValueFormatter.of(ValueFormatter.sortedJson(each.path("value"))))));
         listing.printList();
     }
 }

@@ -1,13 +1,13 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.Answer;
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import java.util.List;
@@ -101,38 +101,38 @@ final class PermissionVerbs {
                         .withOptions(Option.VHOST));
     }
 
-    private static void checkUserExists(Call call) {
-        Answer user = call.client().ask("GET", PercentEncoding.path("users", call.argument(0)), null);
+    private static void checkUserExists(Invocation call) {
+        NodeResponse user = call.client().ask("GET", PercentEncoding.path("users", call.argument(0)), null);
         if (user.isMissing()) {
-            throw CtlFailure.error(CtlFailure.NO_USER, "User " + call.argument(0) + " does not exist");
+            throw CtlException.error(CtlException.NO_USER, "User " + call.argument(0) + " does not exist");
         }
     }
 
     /** Fails if the user or the vhost does not exist. Each case has its own message and status. */
-    private static void checkBothExist(Call call) {
+    private static void checkBothExist(Invocation call) {
         checkUserExists(call);
-        Answer vhost = call.client().ask("GET", PercentEncoding.path("vhosts", call.vhost()), null);
+        NodeResponse vhost = call.client().ask("GET", PercentEncoding.path("vhosts", call.vhost()), null);
         if (vhost.isMissing()) {
-            throw CtlFailure.error(CtlFailure.UNAVAILABLE, "Virtual host " + call.vhost() + " does not exist");
+            throw CtlException.error(CtlException.UNAVAILABLE, "Virtual host " + call.vhost() + " does not exist");
         }
     }
 
-    private static void set(Call call) {
+    private static void set(Invocation call) {
         call.client().get("/node");
         call.say("Setting permissions for user \"" + call.argument(0) + "\" in vhost \"" + call.vhost() + "\" ...");
         checkBothExist(call);
         permit(call, call.vhost());
     }
 
-    private static void setGlobally(Call call) {
+    private static void setGlobally(Invocation call) {
         JsonNode vhosts = call.client().get("/vhosts?disable_stats=true");
         call.say("Setting permissions for user \"" + call.argument(0) + "\" in all virtual hosts ...");
         checkUserExists(call);
         vhosts.forEach(vhost -> permit(call, vhost.path("name").asString("")));
     }
 
-    private static void permit(Call call, String vhost) {
-        ObjectNode body = Texts.NODES
+    private static void permit(Invocation call, String vhost) {
+        ObjectNode body = ValueFormatter.NODES
                 .objectNode()
                 .put("configure", call.argument(1))
                 .put("write", call.argument(2))
@@ -141,23 +141,23 @@ final class PermissionVerbs {
     }
 
     /** Shows an invalid regular expression as the Erlang term that scripts expect. */
-    private static void acceptedPatterns(Answer answer) {
+    private static void acceptedPatterns(NodeResponse answer) {
         Matcher invalid = INVALID.matcher(answer.isOk() ? "" : answer.reason());
         if (invalid.matches()) {
-            throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE,
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE,
                     "{:invalid_regexp, '" + invalid.group(1) + "', {'" + invalid.group(2) + "', " + invalid.group(3)
                             + "}}");
         }
         ControlClient.accepted(answer);
     }
 
-    private static void setTopic(Call call) {
+    private static void setTopic(Invocation call) {
         call.client().get("/node");
         call.say("Setting topic permissions on \"" + call.argument(1) + "\" for user \"" + call.argument(0)
                 + "\" in vhost \"" + call.vhost() + "\" ...");
         checkBothExist(call);
-        ObjectNode body = Texts.NODES
+        ObjectNode body = ValueFormatter.NODES
                 .objectNode()
                 .put("exchange", call.argument(1))
                 .put("write", call.argument(2))
@@ -166,7 +166,7 @@ final class PermissionVerbs {
                 .ask("PUT", PercentEncoding.path("topic-permissions", call.vhost(), call.argument(0)), body));
     }
 
-    private static void clear(Call call) {
+    private static void clear(Invocation call) {
         call.client().get("/node");
         call.say("Clearing permissions for user \"" + call.argument(0) + "\" in vhost \"" + call.vhost() + "\" ...");
         checkBothExist(call);
@@ -176,7 +176,7 @@ final class PermissionVerbs {
                 .requireGone();
     }
 
-    private static void clearTopic(Call call) {
+    private static void clearTopic(Invocation call) {
         call.client().get("/node");
         boolean isOne = call.arguments().size() > 1;
         call.say("Clearing topic permissions " + (isOne ? "on \"" + call.argument(1) + "\" " : "") + "for user \""
@@ -191,16 +191,16 @@ final class PermissionVerbs {
                 .requireGone();
     }
 
-    private static void listOfVhost(Call call, String kind, String words, List<String> columns) {
-        Answer answer = call.client().ask("GET", PercentEncoding.path("vhosts", call.vhost(), kind), null);
+    private static void listOfVhost(Invocation call, String kind, String words, List<String> columns) {
+        NodeResponse answer = call.client().ask("GET", PercentEncoding.path("vhosts", call.vhost(), kind), null);
         call.say("Listing " + words + " for vhost \"" + call.vhost() + "\" ...");
         new Listing(call, columns)
-                .addAll(answer.found(CtlFailure.noVhost(call.vhost())))
+                .addAll(answer.found(CtlException.noVhost(call.vhost())))
                 .printList();
     }
 
-    private static Listing listOfUser(Call call, String kind, String words, List<String> columns) {
-        Answer answer = call.client().ask("GET", PercentEncoding.path("users", call.argument(0), kind), null);
+    private static Listing listOfUser(Invocation call, String kind, String words, List<String> columns) {
+        NodeResponse answer = call.client().ask("GET", PercentEncoding.path("users", call.argument(0), kind), null);
         call.say("Listing " + words + " for user \"" + call.argument(0) + "\" ...");
         return new Listing(call, columns).addAll(answer.found(UserVerbs.noSuchUser(call.argument(0))));
     }

@@ -1,6 +1,6 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.ValueFormatter;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32;
 import tools.jackson.databind.JsonNode;
@@ -21,7 +21,7 @@ final class Pids {
     static String ofConnection(JsonNode connection) {
         return pid(
                 connection.path("node").asString(""),
-                connection.path("name").asString("") + Texts.plain(connection.path("connected_at")));
+                connection.path("name").asString("") + ValueFormatter.plain(connection.path("connected_at")));
     }
 
     static String ofChannel(String node, String channelName) {

@@ -1,7 +1,7 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.CtlException;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.model.Causes;
 import io.leveret.model.Plugins;
 import io.leveret.model.settings.EnabledPlugins;
@@ -32,7 +32,7 @@ record PluginFile(@Nullable Path path, List<String> listed, List<String> byVaria
     /** Without these, the node would warn that it has ports which the file does not ask for. */
     private static final List<String> OF_NEW_FILE = List.of("rabbitmq_management", "rabbitmq_prometheus");
 
-    static PluginFile of(Call call) {
+    static PluginFile of(Invocation call) {
         String named = call.option("enabled-plugins-file");
         Path path = named == null ? EnabledPlugins.file(call.environment()) : Path.of(named);
         try {
@@ -44,7 +44,7 @@ record PluginFile(@Nullable Path path, List<String> listed, List<String> byVaria
                     .toList();
             return new PluginFile(path, listed, byVariables, off);
         } catch (InvalidSettingsException e) {
-            throw CtlFailure.error(CtlFailure.DATA, String.valueOf(e.getMessage()));
+            throw CtlException.error(CtlException.DATA, String.valueOf(e.getMessage()));
         }
     }
 
@@ -60,16 +60,16 @@ record PluginFile(@Nullable Path path, List<String> listed, List<String> byVaria
     PluginFile change(List<String> add, List<String> remove) {
         for (String each : add) {
             if (offByVariables.contains(each)) {
-                throw CtlFailure.error(
-                        CtlFailure.UNAVAILABLE,
+                throw CtlException.error(
+                        CtlException.UNAVAILABLE,
                         Plugins.OPTIONAL.get(each) + "=false keeps " + each
                                 + " off. Change that variable, and restart the node.");
             }
         }
         for (String each : remove) {
             if (byVariables.contains(each)) {
-                throw CtlFailure.error(
-                        CtlFailure.UNAVAILABLE,
+                throw CtlException.error(
+                        CtlException.UNAVAILABLE,
                         each + " is enabled by " + Plugins.OPTIONAL.get(each)
                                 + " or RABBITMQ_PLUGINS. Change that variable, and restart the node.");
             }
@@ -86,7 +86,7 @@ record PluginFile(@Nullable Path path, List<String> listed, List<String> byVaria
     }
 
     /** While the file lists a plugin, it hides a variable that enables it, too. So this reads the settings again. */
-    void checkRemovedAreOff(PluginFile before, Call call) {
+    void checkRemovedAreOff(PluginFile before, Invocation call) {
         List<String> dropped = new ArrayList<>(before.enabled());
         dropped.removeAll(enabled());
         if (path == null || dropped.isEmpty()) {
@@ -96,8 +96,8 @@ record PluginFile(@Nullable Path path, List<String> listed, List<String> byVaria
         given.put("RABBITMQ_ENABLED_PLUGINS_FILE", path.toString());
         for (String each : Plugins.optionalIn(RabbitMqSettings.readUsable(given, RabbitMqSettings.hostName()))) {
             if (dropped.contains(each)) {
-                throw CtlFailure.error(
-                        CtlFailure.UNAVAILABLE,
+                throw CtlException.error(
+                        CtlException.UNAVAILABLE,
                         each + " was removed from " + path + ", but is still enabled by " + Plugins.OPTIONAL.get(each)
                                 + " or RABBITMQ_PLUGINS. Change that variable, and restart the node.");
             }
@@ -107,8 +107,8 @@ record PluginFile(@Nullable Path path, List<String> listed, List<String> byVaria
     /** In place, because the file may be mounted into a container. */
     private void write(List<String> plugins) {
         if (path == null) {
-            throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE,
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE,
                     "There is no enabled_plugins file, because neither LEVERET_CONFIG_DIR nor RABBITMQ_ENABLED_PLUGINS_FILE"
                             + " is set. Start the node with LEVERET_STOMP=true or LEVERET_WEB_STOMP=true instead.");
         }
@@ -120,7 +120,7 @@ record PluginFile(@Nullable Path path, List<String> listed, List<String> byVaria
                 Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-r--r--"));
             }
         } catch (IOException e) {
-            throw CtlFailure.error(CtlFailure.SOFTWARE, "Cannot write " + path + ": " + Causes.describe(e));
+            throw CtlException.error(CtlException.SOFTWARE, "Cannot write " + path + ": " + Causes.describe(e));
         }
     }
 }

@@ -1,12 +1,12 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.client.NodeUnreachable;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.CtlException;
+import io.leveret.ctl.client.NodeUnreachableException;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.NamePattern;
 import io.leveret.ctl.command.Option;
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.Plugins;
@@ -67,7 +67,7 @@ final class PluginVerbs {
                         Option.flag("--all", "Stands for all plugins"));
     }
 
-    private static void list(Call call) {
+    private static void list(Invocation call) {
         String pattern = call.arguments().isEmpty() ? ".*" : call.argument(0);
         List<String> enabled = Plugins.with(PluginFile.of(call).enabled());
         List<String> running = running(call);
@@ -75,7 +75,7 @@ final class PluginVerbs {
                 .stream().filter(name -> isLike(name, pattern)).toList();
         call.say("Listing plugins with pattern \"" + pattern + "\" ...");
         if (call.isJson()) {
-            var json = Texts.NODES.objectNode();
+            var json = ValueFormatter.NODES.objectNode();
             json.put("format", call.has("minimal") ? "minimal" : "normal");
             var plugins = json.putArray("plugins");
             for (String name : names) {
@@ -106,7 +106,7 @@ final class PluginVerbs {
     }
 
     /** The plugins of the node; none if it does not answer. While an image is built there is no node, and no secret. */
-    private static List<String> running(Call call) {
+    private static List<String> running(Invocation call) {
         try {
             call.client().get("/node");
             JsonNode node = call.client()
@@ -116,16 +116,16 @@ final class PluginVerbs {
                     .map(each -> each.asString(""))
                     .filter(OPTIONAL::contains)
                     .toList());
-        } catch (NodeUnreachable | CtlFailure e) {
+        } catch (NodeUnreachableException | CtlException e) {
             return List.of();
         }
     }
 
-    private static void directories(Call call) {
+    private static void directories(Invocation call) {
         Path path = PluginFile.of(call).path();
         String file = path == null ? null : path.toString();
         if (call.isJson()) {
-            call.print(Texts.NODES
+            call.print(ValueFormatter.NODES
                     .objectNode()
                     .putNull("plugins_dir")
                     .putNull("plugins_expand_dir")
@@ -143,11 +143,11 @@ final class PluginVerbs {
         return new NamePattern("'" + pattern + "'", pattern).test(name);
     }
 
-    private static void enable(Call call) {
+    private static void enable(Invocation call) {
         change(call, toEnable(call), List.of());
     }
 
-    private static void set(Call call) {
+    private static void set(Invocation call) {
         List<String> wanted = toEnable(call);
         List<String> others = new ArrayList<>(OPTIONAL);
         others.removeAll(Plugins.optionalAmong(wanted));
@@ -155,15 +155,15 @@ final class PluginVerbs {
     }
 
     /** The optional plugins among the arguments. */
-    private static List<String> toEnable(Call call) {
+    private static List<String> toEnable(Invocation call) {
         announce(call, "Enabling");
         String missing = call.arguments().stream()
                 .filter(name -> !PARTS.contains(name))
                 .map(name -> ":" + name)
                 .collect(Collectors.joining(", "));
         if (!missing.isEmpty()) {
-            throw CtlFailure.error(
-                    CtlFailure.SOFTWARE,
+            throw CtlException.error(
+                    CtlException.SOFTWARE,
                     "{:plugins_not_found, [" + missing + "]}\nLeveret does not support this plugin. '" + call.program()
                             + " list' shows what it has.");
         }
@@ -173,14 +173,14 @@ final class PluginVerbs {
                 : call.arguments().stream().filter(OPTIONAL::contains).toList();
     }
 
-    private static void disable(Call call) {
+    private static void disable(Invocation call) {
         announce(call, "Disabling");
         List<String> fixed = call.has("all")
                 ? Plugins.BUILT_IN
                 : call.arguments().stream().filter(Plugins.BUILT_IN::contains).toList();
         if (!fixed.isEmpty()) {
-            throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE,
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE,
                     "These plugins are part of Leveret and cannot be disabled: " + String.join(", ", fixed));
         }
         change(
@@ -189,7 +189,7 @@ final class PluginVerbs {
                 call.arguments().stream().filter(OPTIONAL::contains).toList());
     }
 
-    private static void announce(Call call, String doing) {
+    private static void announce(Invocation call, String doing) {
         // Dockerfiles and installers enable plugins before any node runs.
         if (call.has("online")) {
             call.client().get("/node");
@@ -198,7 +198,7 @@ final class PluginVerbs {
         call.arguments().forEach(call::say);
     }
 
-    private static void change(Call call, List<String> add, List<String> remove) {
+    private static void change(Invocation call, List<String> add, List<String> remove) {
         PluginFile before = PluginFile.of(call);
         PluginFile after = before.change(add, remove);
         after.checkRemovedAreOff(before, call);
@@ -211,8 +211,8 @@ final class PluginVerbs {
                     + ". Until then its ports stay as they are.");
         }
         if (call.isJson()) {
-            var json = Texts.NODES.objectNode().put("mode", isChanged || isRestartDue ? "offline" : "online");
-            json.set("set", Texts.of(enabled));
+            var json = ValueFormatter.NODES.objectNode().put("mode", isChanged || isRestartDue ? "offline" : "online");
+            json.set("set", ValueFormatter.of(enabled));
             json.putArray("started");
             json.putArray("stopped");
             call.print(json);
@@ -227,7 +227,7 @@ final class PluginVerbs {
                         : "Plugin configuration unchanged.");
     }
 
-    private static void check(Call call) {
+    private static void check(Invocation call) {
         if (!call.has("offline")) {
             call.client().get("/node");
         }
@@ -239,13 +239,15 @@ final class PluginVerbs {
         List<String> missing =
                 asked.stream().filter(name -> !enabled.contains(name)).toList();
         if (!missing.isEmpty()) {
-            throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE,
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE,
                     capital(plugins(missing)) + " not enabled on node " + call.node()
                             + ". Enabled plugins and dependencies: " + String.join(", ", enabled));
         }
         String sentence = capital(plugins(asked)) + " enabled on node " + call.node();
-        call.tell(sentence, Texts.NODES.objectNode().put("message", sentence).put("result", "ok"));
+        call.tell(
+                sentence,
+                ValueFormatter.NODES.objectNode().put("message", sentence).put("result", "ok"));
     }
 
     private static String plugins(List<String> names) {

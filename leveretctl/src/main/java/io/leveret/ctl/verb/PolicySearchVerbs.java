@@ -1,13 +1,13 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.client.ControlClient.Answer;
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.client.UsageFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.CtlException;
+import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.NamePattern;
 import io.leveret.ctl.command.Option;
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.definition.ApplyTo;
@@ -52,19 +52,19 @@ final class PolicySearchVerbs {
                                         "--object-type", "<queue | exchange>", "The kind of object (default: queue)")));
     }
 
-    private static List<JsonNode> mirroring(Call call, String kind) {
+    private static List<JsonNode> mirroring(Invocation call, String kind) {
         return call.client().get("/" + kind).values().stream()
                 .filter(policy -> policy.path("definition").has(PolicyKeys.HA_MODE))
                 .toList();
     }
 
-    private static void list(Call call, String kind) {
+    private static void list(Invocation call, String kind) {
         List<JsonNode> policies = mirroring(call, kind);
         call.say("Listing " + kind.replace('-', ' ') + " with classic queue mirroring ...");
         PolicyVerbs.print(call, policies);
     }
 
-    private static void check(Call call) {
+    private static void check(Invocation call) {
         List<JsonNode> policies = mirroring(call, "policies");
         List<JsonNode> ofOperator = mirroring(call, "operator-policies");
         call.say("Checking if cluster has any classic queue mirroring policy ...");
@@ -72,8 +72,9 @@ final class PolicySearchVerbs {
             call.tell("Cluster reported no policies that enable classic queue mirroring", HealthVerbs.result(call));
             return;
         }
-        ObjectNode findings =
-                Texts.NODES.objectNode().put("message", "Cluster reported policies enabling classic queue mirroring");
+        ObjectNode findings = ValueFormatter.NODES
+                .objectNode()
+                .put("message", "Cluster reported policies enabling classic queue mirroring");
         findings.putArray("policies").addAll(policies);
         findings.putArray("operator_policies").addAll(ofOperator);
         throw call.failedCheck(
@@ -87,16 +88,16 @@ final class PolicySearchVerbs {
                 .map(each -> kind + " " + each.path("name").asString("") + " enables classic queue mirroring");
     }
 
-    private static void matching(Call call) {
+    private static void matching(Invocation call) {
         String type = call.options().getOrDefault("object-type", "queue");
         if (!type.equals("queue") && !type.equals("exchange")) {
-            throw UsageFailure.badArgument("--object-type must be queue or exchange");
+            throw UsageException.badArgument("--object-type must be queue or exchange");
         }
         String name = call.argument(0);
-        Answer object = call.client().ask("GET", PercentEncoding.path(type + "s", call.vhost(), name), null);
+        NodeResponse object = call.client().ask("GET", PercentEncoding.path(type + "s", call.vhost(), name), null);
         call.say("Listing policies that match " + type + " '" + name + "' in vhost '" + call.vhost() + "' ...");
         boolean isQuorum = object.found(
-                        new CtlFailure(CtlFailure.DATA, "Object (queue, stream, exchange, etc) was not found"))
+                        new CtlException(CtlException.DATA, "Object (queue, stream, exchange, etc) was not found"))
                 .path("type")
                 .asString("")
                 .equals("quorum");
@@ -115,7 +116,7 @@ final class PolicySearchVerbs {
                 .toList();
         if (call.isJson()) {
             call.print(HealthVerbs.result(call)
-                    .set("policies", Texts.NODES.arrayNode().addAll(policies)));
+                    .set("policies", ValueFormatter.NODES.arrayNode().addAll(policies)));
         } else {
             PolicyVerbs.print(call, policies);
         }

@@ -1,14 +1,14 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.Answer;
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.QuoteHint;
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.definition.PolicyKeys;
@@ -85,7 +85,7 @@ final class PolicyVerbs {
                         .withOptions(Option.VHOST, PRIORITY, APPLY_TO, DRY_RUN));
     }
 
-    private static void set(Call call, String kind, String word) {
+    private static void set(Invocation call, String kind, String word) {
         String priority = call.options().getOrDefault("priority", "0");
         String definition = call.argument(2);
         call.client().get("/node");
@@ -93,31 +93,32 @@ final class PolicyVerbs {
             call.say("Setting " + word + " \"" + call.argument(0) + "\" for pattern \"" + call.argument(1) + "\" to \""
                     + definition + "\" with priority \"" + priority + "\" for vhost \"" + call.vhost() + "\" ...");
         }
-        ObjectNode body = Texts.NODES.objectNode();
+        ObjectNode body = ValueFormatter.NODES.objectNode();
         body.put("pattern", call.argument(1));
         body.set("definition", parsed(definition));
         body.put("priority", Integer.parseInt(priority));
         body.put("apply-to", call.options().getOrDefault("apply-to", "all"));
-        Answer preview = preview(
+        NodeResponse preview = preview(
                 call,
                 "POST",
                 PercentEncoding.path(kind, "preview"),
                 body.deepCopy().put("vhost", call.vhost()).put("name", call.argument(0)));
-        Answer answer = call.has("dry-run")
+        NodeResponse answer = call.has("dry-run")
                 ? Objects.requireNonNull(preview)
                 : call.client().ask("PUT", PercentEncoding.path(kind, call.vhost(), call.argument(0)), body);
         if (answer.isMissing()) {
-            throw CtlFailure.noVhost(call.vhost());
+            throw CtlException.noVhost(call.vhost());
         }
         finish(call, answer, preview);
         warnOfAbsentNodes(call, body.path("definition").path(PolicyKeys.HA_PARAMS));
     }
 
     /** A preview asks all nodes. One that hangs must not keep an operator from changing a policy. */
-    private static @Nullable Answer preview(Call call, String method, String path, @Nullable JsonNode body) {
+    private static @Nullable NodeResponse preview(
+            Invocation call, String method, String path, @Nullable JsonNode body) {
         try {
             return call.client().ask(method, path, body);
-        } catch (CtlFailure timeout) {
+        } catch (CtlException timeout) {
             if (call.has("dry-run")) {
                 throw timeout;
             }
@@ -126,7 +127,7 @@ final class PolicyVerbs {
         }
     }
 
-    private static void warnOfAbsentNodes(Call call, JsonNode named) {
+    private static void warnOfAbsentNodes(Invocation call, JsonNode named) {
         if (!named.isArray() || !call.isVerbose() || call.has("dry-run")) {
             return;
         }
@@ -140,13 +141,13 @@ final class PolicyVerbs {
                         "Warning: this cluster has no node " + each + ". It has " + String.join(", ", members)));
     }
 
-    private static void finish(Call call, Answer answer, @Nullable Answer preview) {
+    private static void finish(Invocation call, NodeResponse answer, @Nullable NodeResponse preview) {
         JsonNode result = ControlClient.accepted(answer).body();
         if (call.has("dry-run")) {
             call.say("Dry run: nothing was changed.");
-            call.tell(PolicyPreviewLines.of(result), result);
+            call.tell(PolicyPreviewFormatter.of(result), result);
         } else if (preview != null) {
-            PolicyPreviewLines.warnings(preview.body()).forEach(call::warn);
+            PolicyPreviewFormatter.warnings(preview.body()).forEach(call::warn);
         }
     }
 
@@ -155,16 +156,17 @@ final class PolicyVerbs {
         try {
             return ControlClient.JSON.valueToTree(LenientJson.read(json));
         } catch (NotJsonException fault) {
-            throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE, "JSON decoding error. Reason: " + fault.getMessage() + QuoteHint.of(json));
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE,
+                    "JSON decoding error. Reason: " + fault.getMessage() + QuoteHint.of(json));
         }
     }
 
-    private static void clear(Call call, String kind, String word) {
+    private static void clear(Invocation call, String kind, String word) {
         call.client().get("/node");
         String path = PercentEncoding.path(kind, call.vhost(), call.argument(0));
-        Answer preview = preview(call, "GET", path + "/deletion", null);
-        Answer answer;
+        NodeResponse preview = preview(call, "GET", path + "/deletion", null);
+        NodeResponse answer;
         if (call.has("dry-run")) {
             answer = Objects.requireNonNull(preview);
         } else {
@@ -172,27 +174,27 @@ final class PolicyVerbs {
             answer = call.client().ask("DELETE", path, null);
         }
         if (answer.isMissing()) {
-            throw CtlFailure.error(CtlFailure.UNAVAILABLE, "Parameter does not exist");
+            throw CtlException.error(CtlException.UNAVAILABLE, "Parameter does not exist");
         }
         finish(call, answer, preview);
     }
 
-    private static void list(Call call, String kind, String words) {
-        Answer answer = call.client().ask("GET", PercentEncoding.path(kind, call.vhost()), null);
+    private static void list(Invocation call, String kind, String words) {
+        NodeResponse answer = call.client().ask("GET", PercentEncoding.path(kind, call.vhost()), null);
         call.say("Listing " + words + " for vhost \"" + call.vhost() + "\" ...");
         print(
                 call,
-                answer.found(CtlFailure.noVhost(call.vhost())).values().stream()
+                answer.found(CtlException.noVhost(call.vhost())).values().stream()
                         .sorted(BY_PRIORITY)
                         .toList());
     }
 
-    static void print(Call call, List<JsonNode> policies) {
+    static void print(Invocation call, List<JsonNode> policies) {
         Listing listing = new Listing(call, COLUMNS);
         policies.forEach(policy -> {
             Map<String, JsonNode> row = new HashMap<>();
             COLUMNS.forEach(column -> row.put(column, policy.path(column)));
-            row.put("definition", Texts.of(Texts.sortedJson(policy.path("definition"))));
+            row.put("definition", ValueFormatter.of(ValueFormatter.sortedJson(policy.path("definition"))));
             listing.add(row);
         });
         listing.printList();

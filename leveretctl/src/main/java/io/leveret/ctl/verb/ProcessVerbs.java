@@ -1,11 +1,11 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.client.NodeUnreachable;
-import io.leveret.ctl.client.UsageFailure;
+import io.leveret.ctl.client.CtlException;
+import io.leveret.ctl.client.NodeUnreachableException;
+import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Await;
-import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.Causes;
@@ -56,10 +56,10 @@ final class ProcessVerbs {
                                 .or("-P")));
     }
 
-    private static void stop(Call call) {
+    private static void stop(Invocation call) {
         try {
             stop(call, !call.arguments().isEmpty());
-        } catch (NodeUnreachable e) {
+        } catch (NodeUnreachableException e) {
             if (!call.has("idempotent")) {
                 throw e;
             }
@@ -67,13 +67,13 @@ final class ProcessVerbs {
         }
     }
 
-    private static void stop(Call call, boolean isAwaited) {
+    private static void stop(Invocation call, boolean isAwaited) {
         ProcessHandle process = running(call);
         call.say("Stopping and halting node " + call.node() + " ...");
         process.destroy();
         if (isAwaited && !Await.until(Await.seconds(call, AWAIT_SECONDS), () -> !process.isAlive())) {
-            throw CtlFailure.error(
-                    CtlFailure.TIMED_OUT,
+            throw CtlException.error(
+                    CtlException.TIMED_OUT,
                     Causes.timedOut(
                             "waiting for process " + process.pid() + " of node " + call.node() + " to exit",
                             Duration.ofSeconds(Await.seconds(call, AWAIT_SECONDS))));
@@ -81,27 +81,27 @@ final class ProcessVerbs {
     }
 
     /** The process of the node, by a pid file or by what the node says. */
-    private static ProcessHandle running(Call call) {
+    private static ProcessHandle running(Invocation call) {
         String pid = call.arguments().isEmpty()
                 ? toldPid(call)
                 : pidIn(Path.of(call.argument(0)))
-                        .orElseThrow(() -> CtlFailure.error(
-                                CtlFailure.UNAVAILABLE, "there is no process id in " + call.argument(0)));
+                        .orElseThrow(() -> CtlException.error(
+                                CtlException.UNAVAILABLE, "there is no process id in " + call.argument(0)));
         return process(pid)
                 .filter(process -> isNode(process.pid()))
-                .orElseThrow(() -> CtlFailure.error(
-                        CtlFailure.UNAVAILABLE,
+                .orElseThrow(() -> CtlException.error(
+                        CtlException.UNAVAILABLE,
                         "node " + call.node() + " has the process id " + pid
                                 + ", which is not a node on this machine. Run the command where the node runs."));
     }
 
-    private static String toldPid(Call call) {
+    private static String toldPid(Invocation call) {
         JsonNode runtime = call.client().get("/node/runtime");
         String host = runtime.path("host").asString("");
         // In containers all nodes have the same process id, so this would stop the wrong one.
         if (!host.equals(RabbitMqSettings.hostName())) {
-            throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE, "node " + call.node() + " runs on " + host + ". Run the command there.");
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE, "node " + call.node() + " runs on " + host + ". Run the command there.");
         }
         return runtime.path("pid").asString("");
     }
@@ -126,17 +126,17 @@ final class ProcessVerbs {
         }
     }
 
-    private static void await(Call call) {
+    private static void await(Invocation call) {
         String given = call.option("pid");
         if (given == null && call.arguments().isEmpty()) {
-            throw new UsageFailure("Error (argument validation): \"No pid or pidfile specified\"");
+            throw new UsageException("Error (argument validation): \"No pid or pidfile specified\"");
         }
         int seconds = Await.seconds(call, AWAIT_SECONDS);
         String pid = given == null ? pidOnceWritten(call, seconds) : given;
         call.say("Waiting for node '" + call.node() + "' while OS process '" + pid + "' is running");
         boolean isUp = Await.until(seconds, () -> {
             if (process(pid).isEmpty()) {
-                throw CtlFailure.error(CtlFailure.UNAVAILABLE, "process_not_running");
+                throw CtlException.error(CtlException.UNAVAILABLE, "process_not_running");
             }
             return call.client().isRunning();
         });
@@ -146,7 +146,7 @@ final class ProcessVerbs {
         call.say("Applications 'rabbit_and_plugins' are running on node '" + call.node() + "'");
     }
 
-    private static String pidOnceWritten(Call call, int seconds) {
+    private static String pidOnceWritten(Invocation call, int seconds) {
         Path file = Path.of(call.argument(0));
         call.say("Waiting for pid file '" + file + "' to appear");
         if (!Await.until(seconds, () -> pidIn(file).isPresent())) {
@@ -157,9 +157,9 @@ final class ProcessVerbs {
         return pid;
     }
 
-    private static CtlFailure timedOut(Call call, int seconds) {
-        return new CtlFailure(
-                CtlFailure.TIMED_OUT,
+    private static CtlException timedOut(Invocation call, int seconds) {
+        return new CtlException(
+                CtlException.TIMED_OUT,
                 "Error: operation wait on node " + call.node() + " timed out. Timeout value used: " + seconds * 1000L);
     }
 }

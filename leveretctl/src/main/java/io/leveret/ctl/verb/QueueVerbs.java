@@ -1,12 +1,12 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.Answer;
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Option;
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import java.util.List;
@@ -79,27 +79,27 @@ final class QueueVerbs {
                         .withOptions(Option.VHOST));
     }
 
-    private static String path(Call call, String... more) {
+    private static String path(Invocation call, String... more) {
         return PercentEncoding.path("queues", call.vhost(), call.argument(0)) + PercentEncoding.path(more);
     }
 
-    private static String named(Call call, String preposition) {
+    private static String named(Invocation call, String preposition) {
         return "queue '" + call.argument(0) + "' " + preposition + " vhost '" + call.vhost() + "'";
     }
 
-    private static void sync(Call call) {
-        Answer queue = call.client().ask("GET", path(call), null);
+    private static void sync(Invocation call) {
+        NodeResponse queue = call.client().ask("GET", path(call), null);
         call.say("Synchronising " + named(call, "in") + " ...");
         JsonNode view = ControlClient.accepted(queue).body();
         if (!view.has("slave_nodes")) {
-            throw CtlFailure.error(CtlFailure.UNAVAILABLE, "not_mirrored");
+            throw CtlException.error(CtlException.UNAVAILABLE, "not_mirrored");
         }
         ControlClient.accepted(call.client().ask("POST", path(call, "actions"), action("sync")));
-        QueueWaits.untilInSync(call, path(call));
+        QueueOperationWaiter.untilInSync(call, path(call));
     }
 
-    private static void cancelSync(Call call) {
-        Answer queue = call.client().ask("GET", path(call), null);
+    private static void cancelSync(Invocation call) {
+        NodeResponse queue = call.client().ask("GET", path(call), null);
         call.say("Stopping synchronising " + named(call, "in") + " ...");
         boolean isSyncing = ControlClient.accepted(queue).body().path("replication").path("replicas").values().stream()
                 .anyMatch(replica -> replica.has("sync"));
@@ -110,14 +110,14 @@ final class QueueVerbs {
         ControlClient.accepted(call.client().ask("POST", path(call, "actions"), action("cancel_sync")));
     }
 
-    private static void trace(Call call) {
+    private static void trace(Invocation call) {
         call.say("Waiting for the next message of " + named(call, "in") + " ...");
         JsonNode steps = ControlClient.accepted(call.client().ask("GET", path(call, "trace"), null))
                 .body()
                 .path("steps");
         if (steps.isEmpty()) {
-            throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE,
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE,
                     "Timed out waiting for a message. Run this while a client publishes to the queue");
         }
         if (call.isJson()) {
@@ -137,10 +137,10 @@ final class QueueVerbs {
     }
 
     private static ObjectNode action(String word) {
-        return Texts.NODES.objectNode().put("action", word);
+        return ValueFormatter.NODES.objectNode().put("action", word);
     }
 
-    private static void rebalance(Call call) {
+    private static void rebalance(Invocation call) {
         call.client().get("/node");
         if (call.has("cancel")) {
             RebalanceRequests.cancel(call);
@@ -160,35 +160,35 @@ final class QueueVerbs {
         if (call.has("dry-run")) {
             RebalanceRequests.preview(call, query);
         } else {
-            QueueWaits.rebalance(call, query);
+            QueueOperationWaiter.rebalance(call, query);
         }
     }
 
-    private static void delete(Call call) {
-        Answer queue = call.client().ask("GET", path(call), null);
+    private static void delete(Invocation call) {
+        NodeResponse queue = call.client().ask("GET", path(call), null);
         String condition = (call.has("if-empty") ? " if queue is empty" : "")
                 + (call.has("if-empty") && call.has("if-unused") ? " and" : "")
                 + (call.has("if-unused") ? " if queue is unused" : "");
         call.say("Deleting " + named(call, "on") + condition + " ...");
-        JsonNode ready = queue.found(CtlFailure.error(CtlFailure.USAGE, "Queue not found"))
+        JsonNode ready = queue.found(CtlException.error(CtlException.USAGE, "Queue not found"))
                 .path("messages_ready");
         String query = "?if-empty=" + call.has("if-empty") + "&if-unused=" + call.has("if-unused");
-        Answer answer = call.client().ask("DELETE", path(call) + query, null);
+        NodeResponse answer = call.client().ask("DELETE", path(call) + query, null);
         if (answer.isMissing()) {
-            throw CtlFailure.error(CtlFailure.USAGE, "Queue not found");
+            throw CtlException.error(CtlException.USAGE, "Queue not found");
         }
         if (answer.reason().contains("not empty")) {
-            throw CtlFailure.error(CtlFailure.USAGE, "Queue is not empty");
+            throw CtlException.error(CtlException.USAGE, "Queue is not empty");
         }
         if (answer.reason().contains("in use")) {
-            throw CtlFailure.error(CtlFailure.USAGE, "Queue is in use");
+            throw CtlException.error(CtlException.USAGE, "Queue is in use");
         }
         ControlClient.accepted(answer);
         String count = ready.isNumber() ? ready.asString() : "an unknown number of";
         call.conclude("Queue was successfully deleted with " + count + " ready messages");
     }
 
-    private static void purge(Call call) {
+    private static void purge(Invocation call) {
         call.client().get("/node");
         call.say("Purging " + named(call, "in") + " ...");
         ControlClient.accepted(call.client().ask("DELETE", path(call, "contents"), null));

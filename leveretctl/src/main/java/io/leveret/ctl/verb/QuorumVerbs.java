@@ -1,14 +1,14 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.backup.MessagePages;
+import io.leveret.ctl.backup.MessagePageIterator;
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.client.UsageFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.CtlException;
+import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.view.ReplicaView;
@@ -52,11 +52,11 @@ final class QuorumVerbs {
                         .withOptions(Option.VHOST));
     }
 
-    private static JsonNode queue(Call call) {
+    private static JsonNode queue(Invocation call) {
         return call.client().get(PercentEncoding.path("queues", call.vhost(), call.argument(0)));
     }
 
-    private static void status(Call call) {
+    private static void status(Invocation call) {
         call.say("Status of quorum queue " + call.argument(0) + " on node " + call.node() + " ...");
         List<String> columns = new ArrayList<>(List.of("node", "role", "state"));
         JsonNode replicas = replicas(queue(call));
@@ -76,7 +76,7 @@ final class QuorumVerbs {
         return queue.path("replication").path("replicas");
     }
 
-    private static void checkInitialSync(Call call) {
+    private static void checkInitialSync(Invocation call) {
         List<JsonNode> behind = call.client().get("/queues?disable_stats=true").values().stream()
                 .filter(queue -> queue.path("type").asString("").equals("quorum"))
                 .filter(queue -> replicas(queue).values().stream()
@@ -100,14 +100,15 @@ final class QuorumVerbs {
         call.tell("Node " + call.node() + " reported no queues with promotable replicas", HealthVerbs.result(call));
     }
 
-    private static void peek(Call call) {
+    private static void peek(Invocation call) {
         if (!call.argument(1).matches("[1-9][0-9]{0,8}")) {
-            throw UsageFailure.badArgument("the position must be a positive integer");
+            throw UsageException.badArgument("the position must be a positive integer");
         }
         call.say("Peeking at queue " + call.argument(0) + " at position " + call.argument(1) + " on node " + call.node()
                 + " ...");
         queue(call); // fails if there is none
-        MessagePages pages = new MessagePages(call, call.vhost(), call.argument(0), "Nothing was changed.");
+        MessagePageIterator pages =
+                new MessagePageIterator(call, call.vhost(), call.argument(0), "Nothing was changed.");
         int index = Integer.parseInt(call.argument(1)) - 1;
         while (pages.hasNext()) {
             JsonNode page = pages.next();
@@ -117,10 +118,10 @@ final class QuorumVerbs {
             }
             index -= page.size();
         }
-        throw CtlFailure.error(CtlFailure.UNAVAILABLE, "Target queue does not have a message at that position");
+        throw CtlException.error(CtlException.UNAVAILABLE, "Target queue does not have a message at that position");
     }
 
-    private static void show(Call call, JsonNode message) {
+    private static void show(Invocation call, JsonNode message) {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         message.path("body")
                 .forEach(piece -> body.writeBytes(Base64.getDecoder().decode(piece.asString(""))));
@@ -130,8 +131,8 @@ final class QuorumVerbs {
         listing.add(Map.of(
                 "exchange", message.path("exchange"),
                 "routing_key", message.path("key"),
-                "payload_bytes", Texts.of(body.size()),
-                "payload", Texts.of(payload)));
+                "payload_bytes", ValueFormatter.of(body.size()),
+                "payload", ValueFormatter.of(payload)));
         listing.printList();
     }
 }

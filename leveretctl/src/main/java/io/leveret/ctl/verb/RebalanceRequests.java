@@ -1,16 +1,16 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.CtlException;
+import io.leveret.ctl.command.Invocation;
 import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
-/** The dry run and the cancellation of a rebalance. {@link QueueWaits} runs one. */
+/** The dry run and the cancellation of a rebalance. {@link QueueOperationWaiter} runs one. */
 final class RebalanceRequests {
     private RebalanceRequests() {}
 
-    static void preview(Call call, String query) {
+    static void preview(Invocation call, String query) {
         JsonNode plan = call.client()
                 .ask("GET", "/rebalance/plan" + (query.isEmpty() ? "" : "?" + query), null)
                 .found(tooOld(call, "--dry-run"));
@@ -30,7 +30,7 @@ final class RebalanceRequests {
                 + moves.path("from").asString("") + " to " + moves.path("to").asString("");
     }
 
-    static void cancel(Call call) {
+    static void cancel(Invocation call) {
         if (call.has("dry-run")) {
             call.say("Dry run: nothing was cancelled.");
             return;
@@ -40,8 +40,8 @@ final class RebalanceRequests {
         call.tell(count == 0 ? "No replica is moving" : "Cancelled the rebalance. Moves undone: " + count, result);
     }
 
-    private static CtlFailure tooOld(Call call, String option) {
-        return CtlFailure.error(
-                CtlFailure.UNAVAILABLE, "rebalance " + option + " needs Leveret 1.1.0 or later on " + call.node());
+    private static CtlException tooOld(Invocation call, String option) {
+        return CtlException.error(
+                CtlException.UNAVAILABLE, "rebalance " + option + " needs Leveret 1.1.0 or later on " + call.node());
     }
 }

@@ -1,13 +1,13 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.client.UsageFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.CtlException;
+import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.ControlCharacters;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Option;
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import java.util.ArrayList;
@@ -37,20 +37,20 @@ final class SafetyVerbs {
                         Option.flag("--stop", "The nodes shut down gracefully")));
     }
 
-    private static void whatIf(Call call) {
+    private static void whatIf(Invocation call) {
         List<String> departures =
                 Stream.of("lose", "lose-zone", "stop").filter(call::has).toList();
         if (departures.size() != 1) {
-            throw UsageFailure.badArgument("give one of --lose, --lose-zone and --stop");
+            throw UsageException.badArgument("give one of --lose, --lose-zone and --stop");
         }
         String query = departures.get(0) + "=" + PercentEncoding.encode(String.join(",", call.arguments()));
-        ControlClient.Answer answer = call.client().ask("GET", "/what-if?" + query, null);
+        ControlClient.NodeResponse answer = call.client().ask("GET", "/what-if?" + query, null);
         JsonNode forecast = answer.found(
-                CtlFailure.error(CtlFailure.UNAVAILABLE, "what_if needs Leveret 1.1.0 or later on " + call.node()));
+                CtlException.error(CtlException.UNAVAILABLE, "what_if needs Leveret 1.1.0 or later on " + call.node()));
         call.tell(text(forecast), forecast);
         String action = (call.has("stop") ? "stop " : "lose ") + joined(forecast.path("nodes"));
         if (!forecast.path("safe").asBoolean(false)) {
-            throw new CtlFailure(UNSAFE, "It is not safe to " + action + ".");
+            throw new CtlException(UNSAFE, "It is not safe to " + action + ".");
         }
         call.say("It is safe to " + action + ".");
     }
@@ -71,7 +71,7 @@ final class SafetyVerbs {
     /** The messages about broken links and unresponsive nodes in a response. Releases before 1.2.0 send none. */
     static List<String> networkProblems(JsonNode response) {
         return response.path("network_problems").values().stream()
-                .map(Texts::plain)
+                .map(ValueFormatter::plain)
                 .toList();
     }
 
@@ -95,15 +95,17 @@ final class SafetyVerbs {
 
     private static String outcome(JsonNode queue) {
         JsonNode absent = queue.path("messages_on");
-        return (queue.hasNonNull("leader") ? ", led by " + Texts.plain(queue.path("leader")) : "")
+        return (queue.hasNonNull("leader") ? ", led by " + ValueFormatter.plain(queue.path("leader")) : "")
                 + (absent.isEmpty() ? "" : ", older messages on " + joined(absent));
     }
 
     private static String amount(JsonNode queue) {
-        return queue.hasNonNull("messages") ? ": about " + Texts.plain(queue.path("messages")) : ": number unknown";
+        return queue.hasNonNull("messages")
+                ? ": about " + ValueFormatter.plain(queue.path("messages"))
+                : ": number unknown";
     }
 
     private static String joined(JsonNode names) {
-        return names.values().stream().map(Texts::plain).collect(Collectors.joining(" and "));
+        return names.values().stream().map(ValueFormatter::plain).collect(Collectors.joining(" and "));
     }
 }

@@ -1,14 +1,14 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.client.UsageFailure;
+import io.leveret.ctl.client.CtlException;
+import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Await;
-import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import java.net.HttpURLConnection;
@@ -86,7 +86,7 @@ final class SetAsideVerbs {
                 + " and discard_set_aside ID for the rest";
     }
 
-    private static void list(Call call) {
+    private static void list(Invocation call) {
         JsonNode entries = call.client().get(LIST);
         call.say("Listing the messages that " + call.node() + " has set aside ...");
         List<String> columns = List.of("id", "vhost", "name", "messages", "message_bytes", "since", "reason");
@@ -94,19 +94,19 @@ final class SetAsideVerbs {
     }
 
     /** All ids are checked before anything changes. */
-    private static List<JsonNode> chosen(Call call) {
+    private static List<JsonNode> chosen(Invocation call) {
         if (call.has("all") != call.arguments().isEmpty()) {
-            throw UsageFailure.badArgument("Give either --all, or ids from list_set_aside");
+            throw UsageException.badArgument("Give either --all, or ids from list_set_aside");
         }
         if (call.has("vhost") && !call.has("queue")) {
-            throw UsageFailure.badArgument("--vhost does not select messages. Give their ids from list_set_aside");
+            throw UsageException.badArgument("--vhost does not select messages. Give their ids from list_set_aside");
         }
         Map<String, JsonNode> byId = new LinkedHashMap<>();
         call.client().get(LIST).forEach(each -> byId.put(id(each), each));
         for (String each : call.arguments()) {
             if (!byId.containsKey(each)) {
-                throw CtlFailure.error(
-                        CtlFailure.DATA,
+                throw CtlException.error(
+                        CtlException.DATA,
                         "Node " + call.node() + " has no set-aside messages with the id '" + each
                                 + "'. See list_set_aside");
             }
@@ -119,9 +119,10 @@ final class SetAsideVerbs {
                 : call.arguments().stream().distinct().map(byId::get).toList();
     }
 
-    private static void discard(Call call) {
+    private static void discard(Invocation call) {
         for (JsonNode each : chosen(call)) {
-            ControlClient.Answer answer = call.client().ask("DELETE", LIST + PercentEncoding.path(id(each)), null);
+            ControlClient.NodeResponse answer =
+                    call.client().ask("DELETE", LIST + PercentEncoding.path(id(each)), null);
             if (isGone(call, each, answer)) {
                 warnGone(call, each);
             } else {
@@ -132,22 +133,22 @@ final class SetAsideVerbs {
     }
 
     /** The list decides, because a missing vhost has the same status. */
-    private static boolean isGone(Call call, JsonNode entry, ControlClient.Answer answer) {
+    private static boolean isGone(Invocation call, JsonNode entry, ControlClient.NodeResponse answer) {
         return answer.isMissing()
                 && call.client().get(LIST).values().stream().noneMatch(each -> id(each).equals(id(entry)));
     }
 
-    private static void warnGone(Call call, JsonNode entry) {
+    private static void warnGone(Invocation call, JsonNode entry) {
         call.warn("skipped " + describe(entry) + ": restored or discarded meanwhile");
     }
 
-    private static void restore(Call call) {
+    private static void restore(Invocation call) {
         List<JsonNode> entries = chosen(call);
         call.client().get("/node");
         List<String> failures = new ArrayList<>();
         int seconds = Await.seconds(call, AWAIT_SECONDS);
         for (JsonNode each : entries) {
-            ControlClient.Answer last = restore(call, each, seconds);
+            ControlClient.NodeResponse last = restore(call, each, seconds);
             seconds = isFinal(last) ? seconds : Math.min(seconds, AWAIT_AGAIN_SECONDS);
             if (last.isOk()) {
                 call.say("Restored " + describe(each) + (call.has("queue") ? " to " + queue(last.body()) : ""));
@@ -158,25 +159,25 @@ final class SetAsideVerbs {
             }
         }
         if (!failures.isEmpty()) {
-            throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE,
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE,
                     String.join("\n", failures)
                             + "\nThese stay set aside. Another run adds only the messages that are missing.");
         }
     }
 
-    private static boolean isFinal(ControlClient.Answer answer) {
+    private static boolean isFinal(ControlClient.NodeResponse answer) {
         return answer.status() < HttpURLConnection.HTTP_UNAVAILABLE;
     }
 
-    private static ControlClient.Answer restore(Call call, JsonNode entry, int seconds) {
+    private static ControlClient.NodeResponse restore(Invocation call, JsonNode entry, int seconds) {
         String path = PercentEncoding.path("node", "set-aside", id(entry), "restore");
-        ObjectNode first = Texts.NODES.objectNode();
+        ObjectNode first = ValueFormatter.NODES.objectNode();
         JsonNode step = call.has("queue") ? first.put("vhost", call.vhost()).put("name", call.option("queue")) : first;
         long told = 0;
         while (true) {
             JsonNode request = step;
-            ControlClient.Answer answer = call.client().ask("POST", path, request);
+            ControlClient.NodeResponse answer = call.client().ask("POST", path, request);
             if (!isFinal(answer)) {
                 call.say("Waiting up to " + seconds + " s: " + answer.reason());
                 answer = Await.result(seconds, () -> call.client().ask("POST", path, request), SetAsideVerbs::isFinal);

@@ -1,9 +1,9 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.client.ControlClient.Answer;
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
@@ -36,7 +36,7 @@ final class ShovelVerbs {
                 Verb.of("shovel_status", Group.SHOVELS, "Displays status of Shovel on a node", ShovelVerbs::status));
     }
 
-    private static void delete(Call call) {
+    private static void delete(Invocation call) {
         call.say("Deleting shovel " + call.argument(0) + " in vhost " + call.vhost());
         checked(
                 call,
@@ -47,7 +47,7 @@ final class ShovelVerbs {
                                 null));
     }
 
-    private static void restart(Call call) {
+    private static void restart(Invocation call) {
         call.say("Restarting dynamic Shovel " + call.argument(0) + " in virtual host " + call.vhost() + " ...");
         checked(
                 call,
@@ -55,13 +55,13 @@ final class ShovelVerbs {
                         .ask("POST", PercentEncoding.path("shovels", call.vhost(), call.argument(0), "restart"), null));
     }
 
-    private static void checked(Call call, Answer answer) {
-        answer.found(CtlFailure.error(
-                CtlFailure.UNAVAILABLE,
+    private static void checked(Invocation call, NodeResponse answer) {
+        answer.found(CtlException.error(
+                CtlException.UNAVAILABLE,
                 "Shovel with the given name was not found in virtual host '" + call.vhost() + "'"));
     }
 
-    private static void status(Call call) {
+    private static void status(Invocation call) {
         JsonNode shovels = call.client().get("/shovels");
         call.say("Shovel status on node " + call.node() + " ...");
         List<String> columns = call.isJson()

@@ -1,12 +1,12 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.Answer;
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.client.UsageFailure;
+import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.CtlException;
+import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Await;
-import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
@@ -48,13 +48,13 @@ final class StandbyVerbs {
                         Option.flag("--followers", "status: lists only the active vhosts and their followers")));
     }
 
-    private static void run(Call call) {
+    private static void run(Invocation call) {
         String what = call.argument(0);
         int more = call.arguments().size() - 1;
         if ((call.has("force") && !what.equals("follow"))
                 || ((call.has("queues") || call.has("followers")) && !what.equals("status"))
                 || (call.has("queues") && call.has("followers"))) {
-            throw UsageFailure.badArgument("--force belongs to follow, and either --queues or --followers to status");
+            throw UsageException.badArgument("--force belongs to follow, and either --queues or --followers to status");
         } else if (what.equals("follow") && more > 0) {
             follow(call);
         } else if (what.equals("status") && more == 0) {
@@ -69,27 +69,28 @@ final class StandbyVerbs {
         } else if (what.equals("forget") && more == 0) {
             forget(call);
         } else {
-            throw UsageFailure.badArgument(
+            throw UsageException.badArgument(
                     "expected follow with the URIs of the active cluster, status, verify, switchover, promote, or forget");
         }
     }
 
     /** A password may have a comma. */
-    private static List<String> uris(Call call) {
+    private static List<String> uris(Invocation call) {
         return call.arguments().size() < 2
                 ? List.of()
                 : List.of(call.argument(1).split(",\\s*(?=(?i)amqps?://)"));
     }
 
-    private static void follow(Call call) {
-        Answer answer = call.client()
+    private static void follow(Invocation call) {
+        NodeResponse answer = call.client()
                 .ask(
                         "PUT",
                         PercentEncoding.path("standby", call.vhost()),
                         Map.of("uris", uris(call), "force", call.has("force")));
         if (answer.isMissing()) {
-            throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE, "node " + call.node() + " runs an older release. Upgrade all nodes first");
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE,
+                    "node " + call.node() + " runs an older release. Upgrade all nodes first");
         }
         JsonNode warning = ControlClient.accepted(answer).body().path("warning");
         if (call.arguments().size() == 3) {
@@ -105,8 +106,8 @@ final class StandbyVerbs {
     }
 
     /** The vhosts that belong to a pair. A node of release 0.3.0 has none. */
-    private static List<JsonNode> paired(Call call) {
-        Answer answer = call.client().ask("GET", "/standby", null);
+    private static List<JsonNode> paired(Invocation call) {
+        NodeResponse answer = call.client().ask("GET", "/standby", null);
         return answer.isMissing()
                 ? List.of()
                 : ControlClient.accepted(answer).body().values().stream()
@@ -120,21 +121,21 @@ final class StandbyVerbs {
                 .toList();
     }
 
-    private static List<String> passiveVhosts(Call call, String command) {
+    private static List<String> passiveVhosts(Invocation call, String command) {
         List<String> vhosts = paired(call).stream()
                 .filter(each -> each.has("link"))
                 .map(each -> each.path("vhost").asString())
                 .toList();
         if (vhosts.isEmpty()) {
-            throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE,
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE,
                     "no matching virtual host is passive in this cluster. Run " + command + " on the passive cluster");
         }
         return vhosts;
     }
 
     /** The links of release 0.3.0 that are not converted yet: shovels from a queue of the active cluster. */
-    private static List<JsonNode> formerLinks(Call call, List<JsonNode> converted) {
+    private static List<JsonNode> formerLinks(Invocation call, List<JsonNode> converted) {
         List<JsonNode> shovels = call.client().get("/shovels").values().stream().toList();
         return call.client().get("/parameters/shovel").values().stream()
                 .filter(each ->
@@ -148,7 +149,7 @@ final class StandbyVerbs {
                 .toList();
     }
 
-    private static boolean isSelected(Call call, JsonNode object) {
+    private static boolean isSelected(Invocation call, JsonNode object) {
         return !call.has("vhost") || object.path("vhost").asString("").equals(call.vhost());
     }
 
@@ -156,7 +157,7 @@ final class StandbyVerbs {
         return one.path(field).equals(other.path(field));
     }
 
-    private static void status(Call call) {
+    private static void status(Invocation call) {
         call.say("Replication status on node " + call.node() + " ...");
         List<JsonNode> paired = paired(call);
         List<JsonNode> active =
@@ -170,7 +171,7 @@ final class StandbyVerbs {
                     .printList();
         }
         if (hasFollowers) {
-            StandbyFollowers.print(call, active);
+            StandbyFollowerTable.print(call, active);
         }
         paired.forEach(each -> setAsideLine(each).ifPresent(call::say));
         active.stream()
@@ -178,7 +179,7 @@ final class StandbyVerbs {
                 .forEach(each -> call.warn(each.path("warning").asString()));
     }
 
-    private static List<JsonNode> links(Call call, List<JsonNode> vhosts) {
+    private static List<JsonNode> links(Invocation call, List<JsonNode> vhosts) {
         List<JsonNode> rows = new ArrayList<>();
         for (JsonNode vhost : vhosts) {
             if (call.has("queues")) {
@@ -209,7 +210,7 @@ final class StandbyVerbs {
                 : row;
     }
 
-    private static void switchOver(Call call) {
+    private static void switchOver(Invocation call) {
         for (String vhost : passiveVhosts(call, "the switchover")) {
             ControlClient.accepted(call.client()
                     .ask("POST", PercentEncoding.path("standby", vhost, "switchover"), Map.of("uris", uris(call))));
@@ -221,20 +222,20 @@ final class StandbyVerbs {
         }
     }
 
-    private static JsonNode awaitSwitchover(Call call, String vhost) {
+    private static JsonNode awaitSwitchover(Invocation call, String vhost) {
         JsonNode last = Await.result(
                 Await.seconds(call, SWITCHOVER_SECONDS),
                 () -> call.client().get(PercentEncoding.path("standby", vhost)),
                 status -> !status.has("link") || status.path("link").has("switchover_error"));
         JsonNode link = last.path("link");
         if (link.has("switchover_error")) {
-            throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE,
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE,
                     "the switchover of virtual host '" + vhost + "' has failed: "
                             + link.path("switchover_error").asString());
         } else if (!link.isMissingNode()) {
-            throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE,
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE,
                     "the switchover of virtual host '" + vhost + "' "
                             + (link.has("switchover")
                                     ? "still waits for "
@@ -242,8 +243,8 @@ final class StandbyVerbs {
                                     : "was interrupted")
                             + ". Check 'standby status' on both clusters");
         } else if (last.has("promoted")) {
-            throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE,
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE,
                     "virtual host '" + vhost
                             + "' was promoted before the switchover had finished, so messages may be missing. Check 'standby status' on both clusters");
         }
@@ -259,12 +260,12 @@ final class StandbyVerbs {
                 : Optional.empty();
     }
 
-    private static void promote(Call call) {
+    private static void promote(Invocation call) {
         List<JsonNode> vhosts = notActive(paired(call));
         List<JsonNode> former = formerLinks(call, vhosts);
         if (vhosts.isEmpty() && former.isEmpty()) {
-            throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE,
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE,
                     "this cluster does not replicate from another one, so it is already active");
         }
         for (JsonNode each : vhosts) {
@@ -300,7 +301,7 @@ final class StandbyVerbs {
         }
     }
 
-    private static void forget(Call call) {
+    private static void forget(Invocation call) {
         ControlClient.accepted(
                 call.client().ask("POST", PercentEncoding.path("standby", call.vhost(), "forget"), Map.of()));
         call.say("Virtual host '" + call.vhost()

@@ -1,9 +1,9 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.Answer;
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.CtlException;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.view.VerificationView;
@@ -21,10 +21,10 @@ final class StandbyVerification {
             List.of("vhost", "name", "result", "compared", "different", "missing", "extra", "skipped", "reason");
     private static final int DIFFERENT = 1;
 
-    private final Call call;
+    private final Invocation call;
     private final List<JsonNode> rows = new ArrayList<>();
 
-    StandbyVerification(Call call) {
+    StandbyVerification(Invocation call) {
         this.call = call;
     }
 
@@ -32,27 +32,27 @@ final class StandbyVerification {
     void run(List<String> vhosts, @Nullable String queue) {
         try {
             vhosts.forEach(each -> verify(each, queue));
-        } catch (CtlFailure e) {
+        } catch (CtlException e) {
             if (!rows.isEmpty()) {
                 new Listing(call, COLUMNS).addAll(rows).printList();
             }
             throw e;
         }
         if (queue != null && count(VerificationView.DELETED) == rows.size()) {
-            throw CtlFailure.error(CtlFailure.DATA, "neither cluster has a replicated queue '" + queue + "'");
+            throw CtlException.error(CtlException.DATA, "neither cluster has a replicated queue '" + queue + "'");
         }
         new Listing(call, COLUMNS).addAll(rows).printList();
         long different = count(VerificationView.DIFFERENT);
         long open = count(VerificationView.BEHIND) + count(VerificationView.UNVERIFIED);
         String ofAll = " of " + rows.size() + " queues";
         if (different > 0) {
-            throw CtlFailure.error(
+            throw CtlException.error(
                     DIFFERENT,
                     "the copy differs from the active cluster in " + different + ofAll
                             + (open > 0 ? ", and " + open + " more could not be verified" : ""));
         } else if (open > 0) {
-            throw CtlFailure.error(
-                    CtlFailure.TIMED_OUT,
+            throw CtlException.error(
+                    CtlException.TIMED_OUT,
                     open + ofAll + " could not be verified. Run the command again when their reasons are gone");
         }
         long skipped = sum("skipped");
@@ -69,10 +69,10 @@ final class StandbyVerification {
         int before = rows.size();
         long comparedBefore = sum("compared");
         while (true) {
-            Answer answer = call.client().ask("POST", PercentEncoding.path("standby", vhost, "verify"), body);
+            NodeResponse answer = call.client().ask("POST", PercentEncoding.path("standby", vhost, "verify"), body);
             if (answer.isMissing()) {
-                throw CtlFailure.error(
-                        CtlFailure.UNAVAILABLE,
+                throw CtlException.error(
+                        CtlException.UNAVAILABLE,
                         "node " + call.node() + " runs an older release, which cannot verify. Upgrade all nodes first");
             }
             JsonNode step = ControlClient.accepted(answer).body();

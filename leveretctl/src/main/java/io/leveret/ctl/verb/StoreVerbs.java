@@ -1,11 +1,11 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import java.util.List;
@@ -31,15 +31,15 @@ final class StoreVerbs {
                                 .or("-a")));
     }
 
-    private static void metadataStore(Call call) {
+    private static void metadataStore(Invocation call) {
         call.client().get("/node");
         call.say("Status of metadata store on node " + call.node() + " ...");
         Listing listing = new Listing(call, List.of("Metadata Store"));
-        listing.add(Map.of("Metadata Store", Texts.of("raft")));
+        listing.add(Map.of("Metadata Store", ValueFormatter.of("raft")));
         listing.printList();
     }
 
-    private static void resetStatistics(Call call) {
+    private static void resetStatistics(Invocation call) {
         call.say("Resetting statistics database " + (call.has("all") ? "in all nodes" : "on node " + call.node()));
         ControlClient.accepted(call.client()
                 .ask("DELETE", call.has("all") ? "/reset" : PercentEncoding.path("reset", call.node()), null));

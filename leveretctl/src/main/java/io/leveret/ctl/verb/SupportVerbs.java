@@ -1,10 +1,10 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Option;
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.UriPasswords;
@@ -92,17 +92,17 @@ final class SupportVerbs {
     }
 
     /** Says a sentence if the node's broker runs, and prints a value unless it is empty. */
-    private static void answer(Call call, String sentence, String value) {
+    private static void answer(Invocation call, String sentence, String value) {
         call.client().get("/node");
         call.say(sentence);
         if (call.isJson()) {
-            call.print(Texts.NODES.objectNode().put("result", "ok").put("value", value));
+            call.print(ValueFormatter.NODES.objectNode().put("result", "ok").put("value", value));
         } else if (!value.isEmpty()) {
             call.print(value);
         }
     }
 
-    private static void report(Call call, List<Verb> verbs) {
+    private static void report(Invocation call, List<Verb> verbs) {
         JsonNode vhosts = call.client().get("/vhosts?disable_stats=true");
         call.say("Reporting server status of node " + call.node() + " ...\n");
         ONCE.forEach(name -> section(call, verbs, name, Map.of()));
@@ -112,13 +112,13 @@ final class SupportVerbs {
         }
     }
 
-    private static void section(Call call, List<Verb> verbs, String name, Map<String, String> options) {
+    private static void section(Invocation call, List<Verb> verbs, String name, Map<String, String> options) {
         Verb verb = Verb.find(verbs, name);
         if (verb != null) {
             ByteArrayOutputStream section = new ByteArrayOutputStream();
             PrintStream out = new PrintStream(section, true, StandardCharsets.UTF_8);
             verb.action()
-                    .run(new Call(
+                    .run(new Invocation(
                             call.program(),
                             List.of(),
                             options,
@@ -134,11 +134,11 @@ final class SupportVerbs {
         }
     }
 
-    private static void environment(Call call) {
+    private static void environment(Invocation call) {
         JsonNode node = call.client().get(PercentEncoding.path("nodes", call.node()));
-        ObjectNode known = Texts.NODES.objectNode();
+        ObjectNode known = ValueFormatter.NODES.objectNode();
         LIMITS.stream().filter(node::has).forEach(name -> known.set(name, node.path(name)));
-        ObjectNode applications = Texts.NODES.objectNode().set("rabbit", known);
+        ObjectNode applications = ValueFormatter.NODES.objectNode().set("rabbit", known);
         applications.set("leveret", call.client().get("/node/settings"));
         call.say("Application environment of node " + call.node() + " ...");
         call.tell(
@@ -154,7 +154,7 @@ final class SupportVerbs {
                 .collect(Collectors.joining(",\n"));
     }
 
-    private static void runtime(Call call) {
+    private static void runtime(Invocation call) {
         JsonNode overview = call.client().get("/overview");
         answer(
                 call,
@@ -163,15 +163,15 @@ final class SupportVerbs {
                         .asString(""));
     }
 
-    private static void peers(Call call) {
+    private static void peers(Invocation call) {
         List<String> names = call.client().get("/nodes").values().stream()
                 .map(node -> node.path("name").asString(""))
                 .toList();
         call.say("Discovering peers nodes ...");
-        call.tell(String.join("\n", names), Texts.NODES.objectNode().set("nodes", Texts.of(names)));
+        call.tell(String.join("\n", names), ValueFormatter.NODES.objectNode().set("nodes", ValueFormatter.of(names)));
     }
 
-    private static void resolve(Call call) {
+    private static void resolve(Invocation call) {
         boolean isSix = "ipv6".equalsIgnoreCase(call.option("address-family"));
         String family = isSix ? "IPv6" : "IPv4";
         call.say("Resolving hostname " + call.argument(0) + " to " + family + " addresses...");
@@ -185,13 +185,13 @@ final class SupportVerbs {
             found = List.of();
         }
         if (found.isEmpty()) {
-            throw CtlFailure.error(CtlFailure.DATA, "Hostname does not resolve to an " + family + " address");
+            throw CtlException.error(CtlException.DATA, "Hostname does not resolve to an " + family + " address");
         }
         call.tell(
                 String.join("\n", found),
                 HealthVerbs.result(call)
                         .put("hostname", call.argument(0))
                         .put("address_family", family)
-                        .set("addresses", Texts.of(found)));
+                        .set("addresses", ValueFormatter.of(found)));
     }
 }

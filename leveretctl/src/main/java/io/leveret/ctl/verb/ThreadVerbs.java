@@ -1,11 +1,11 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.command.Await;
-import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import java.util.Comparator;
 import java.util.List;
@@ -56,7 +56,7 @@ final class ThreadVerbs {
                         .withOptions(SAMPLE_INTERVAL));
     }
 
-    private static Map<Long, JsonNode> sample(Call call) {
+    private static Map<Long, JsonNode> sample(Invocation call) {
         Map<Long, JsonNode> byId = new TreeMap<>();
         call.client()
                 .get("/node/threads")
@@ -64,13 +64,13 @@ final class ThreadVerbs {
         return byId;
     }
 
-    private static void statistics(Call call) {
+    private static void statistics(Invocation call) {
         int seconds = call.positive("sample-interval", SAMPLE_SECONDS);
         call.say("Will collect runtime thread stats on " + call.node() + " for " + seconds + " seconds...");
         busiest(call, seconds, Integer.MAX_VALUE).printList();
     }
 
-    private static void observe(Call call) {
+    private static void observe(Invocation call) {
         int interval = call.positive("interval", SAMPLE_SECONDS);
         // The first screen comes soon.
         for (int seconds = 1; !call.out().checkError(); seconds = interval) {
@@ -83,7 +83,7 @@ final class ThreadVerbs {
         }
     }
 
-    private static Listing busiest(Call call, int seconds, int rowsMax) {
+    private static Listing busiest(Invocation call, int seconds, int rowsMax) {
         Map<Long, JsonNode> before = sample(call);
         long start = System.nanoTime();
         Await.pause(seconds);
@@ -96,7 +96,7 @@ final class ThreadVerbs {
                 .limit(rowsMax)
                 .forEach(each -> listing.add(Map.of(
                         "cpu_percent",
-                                Texts.NODES.numberNode(
+                                ValueFormatter.NODES.numberNode(
                                         Math.round(1000 * used.applyAsLong(each.getKey()) / elapsed) / 10.0),
                         "state", each.getValue().path("state"),
                         "name", each.getValue().path("name"))));
@@ -107,7 +107,7 @@ final class ThreadVerbs {
         return thread == null ? 0 : thread.path("nanos").asLong(0);
     }
 
-    private static void stuck(Call call) {
+    private static void stuck(Invocation call) {
         int seconds = call.positive("sample-interval", SAMPLE_SECONDS);
         Map<Long, JsonNode> suspects = sample(call);
         call.say("Asking node " + call.node() + " to detect potentially stuck threads...");
@@ -118,7 +118,7 @@ final class ThreadVerbs {
             suspects.entrySet()
                     .removeIf(each -> !each.getValue()
                             .path("stack")
-                            .equals(now.getOrDefault(each.getKey(), Texts.NODES.missingNode())
+                            .equals(now.getOrDefault(each.getKey(), ValueFormatter.NODES.missingNode())
                                     .path("stack")));
             return suspects.isEmpty();
         });
@@ -133,7 +133,7 @@ final class ThreadVerbs {
                     .append(state);
             thread.path("stack").forEach(frame -> text.append("\n\tat ").append(frame.asString("")));
         }
-        call.tell(text.toString(), Texts.NODES.arrayNode().addAll(suspects.values()));
+        call.tell(text.toString(), ValueFormatter.NODES.arrayNode().addAll(suspects.values()));
     }
 
     /** Most threads that wait are idle. An event loop must never wait. */

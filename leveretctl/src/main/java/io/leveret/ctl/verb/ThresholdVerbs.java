@@ -1,11 +1,11 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.client.UsageFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.CtlException;
+import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Group;
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.Invocation;
+import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.ByteSize;
 import java.util.List;
@@ -39,49 +39,49 @@ final class ThresholdVerbs {
                         .withArguments("<fraction> | absolute <value>", 1, 2));
     }
 
-    private static void setMemory(Call call) {
+    private static void setMemory(Invocation call) {
         if (call.argument(0).equals("absolute")) {
             if (call.arguments().size() < 2) {
-                throw new UsageFailure("Error (argument validation): not enough arguments.");
+                throw new UsageException("Error (argument validation): not enough arguments.");
             }
             long bytes = bytes(call.argument(1));
             call.client().get("/node");
             call.say("Setting memory threshold on " + call.node() + " to " + call.argument(1) + " bytes ...");
-            put(call, "/node/memory-limit", Texts.NODES.objectNode().put("bytes", bytes));
+            put(call, "/node/memory-limit", ValueFormatter.NODES.objectNode().put("bytes", bytes));
             return;
         }
         double fraction = fraction(call.argument(0));
         call.client().get("/node");
         call.say("Setting memory threshold on " + call.node() + " to " + call.argument(0) + " ...");
-        put(call, "/node/memory-limit", Texts.NODES.objectNode().put("fraction", fraction));
+        put(call, "/node/memory-limit", ValueFormatter.NODES.objectNode().put("fraction", fraction));
     }
 
-    private static void setDisk(Call call) {
+    private static void setDisk(Invocation call) {
         if (call.argument(0).equals("mem_relative")) {
             if (call.arguments().size() < 2) {
-                throw new UsageFailure("Error (argument validation): not enough arguments.");
+                throw new UsageException("Error (argument validation): not enough arguments.");
             }
             double times = number(call.argument(1));
             call.client().get("/node");
             call.say("Setting disk free limit on " + call.node() + " to " + call.argument(1)
                     + " times the total RAM ...");
-            put(call, "/node/disk-limit", Texts.NODES.objectNode().put("fraction", times));
+            put(call, "/node/disk-limit", ValueFormatter.NODES.objectNode().put("fraction", times));
             return;
         }
         long bytes = bytes(call.argument(0));
         call.client().get("/node");
         call.say("Setting disk free limit on " + call.node() + " to " + call.argument(0) + " bytes ...");
-        put(call, "/node/disk-limit", Texts.NODES.objectNode().put("bytes", bytes));
+        put(call, "/node/disk-limit", ValueFormatter.NODES.objectNode().put("bytes", bytes));
     }
 
-    private static void put(Call call, String path, JsonNode body) {
+    private static void put(Invocation call, String path, JsonNode body) {
         ControlClient.accepted(call.client().ask("PUT", path, body));
     }
 
     private static double fraction(String text) {
         double fraction = number(text);
         if (fraction < 0 || fraction > 1) {
-            throw UsageFailure.badArgument("The threshold should be a fraction between 0.0 and 1.0");
+            throw UsageException.badArgument("The threshold should be a fraction between 0.0 and 1.0");
         }
         return fraction;
     }
@@ -98,7 +98,7 @@ final class ThresholdVerbs {
         return ByteSize.parse(text).orElseThrow(ThresholdVerbs::bad);
     }
 
-    private static UsageFailure bad() {
-        return new UsageFailure(CtlFailure.DATA, "Error (argument validation): Bad argument.");
+    private static UsageException bad() {
+        return new UsageException(CtlException.DATA, "Error (argument validation): Bad argument.");
     }
 }

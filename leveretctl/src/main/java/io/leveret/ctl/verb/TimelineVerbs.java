@@ -1,12 +1,12 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import java.util.List;
@@ -32,14 +32,15 @@ final class TimelineVerbs {
                                 "--kind", "<kind>", "Lists only one kind of object, such as policy, user or node")));
     }
 
-    private static void list(Call call) {
+    private static void list(Invocation call) {
         String query = "last=" + PercentEncoding.encode(call.options().getOrDefault("last", LAST)) + "&kind="
                 + PercentEncoding.encode(call.options().getOrDefault("kind", ""));
-        ControlClient.Answer answer = call.client().ask("GET", "/timeline?" + query, null);
+        ControlClient.NodeResponse answer = call.client().ask("GET", "/timeline?" + query, null);
         if (answer.isMissing()) {
-            throw CtlFailure.error(CtlFailure.UNAVAILABLE, "timeline needs Leveret 1.1.0 or later on " + call.node());
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE, "timeline needs Leveret 1.1.0 or later on " + call.node());
         }
-        ArrayNode entries = Texts.NODES.arrayNode();
+        ArrayNode entries = ValueFormatter.NODES.arrayNode();
         for (JsonNode each : ControlClient.accepted(answer).body()) {
             entries.insert(0, each);
         }

@@ -1,6 +1,6 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Verb;
 import java.util.ArrayList;
@@ -58,6 +58,6 @@ final class UnsupportedVerbs {
     }
 
     private static void refuse(String reason) {
-        throw CtlFailure.error(CtlFailure.UNAVAILABLE, reason);
+        throw CtlException.error(CtlException.UNAVAILABLE, reason);
     }
 }

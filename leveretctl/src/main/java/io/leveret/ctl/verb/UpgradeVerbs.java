@@ -1,13 +1,13 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.Answer;
-import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Await;
-import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Option;
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -62,40 +62,42 @@ final class UpgradeVerbs {
      * Waits until a health check passes. A fault that lasts, such as a cluster of two nodes, is only told: no later moment
      * is better for the stop, and a script should go on to its next step.
      */
-    private static void await(Call call, String condition, String check) {
+    private static void await(Invocation call, String condition, String check) {
         int seconds = Await.seconds(call, AWAIT_SECONDS);
         boolean isSingle = call.client().get("/nodes").size() == 1;
         call.say("Will wait for " + condition + " for " + seconds + " seconds...");
         if (isSingle) {
             call.tell(
                     "Target node seems to be the only one in a single node cluster, the command does not apply",
-                    Texts.NODES
+                    ValueFormatter.NODES
                             .objectNode()
                             .put("message", "Target node is the only one in its cluster, the check does not apply")
                             .put("result", "ok"));
             return;
         }
-        Answer answer = Await.result(seconds, () -> HealthVerbs.check(call, check), UpgradeVerbs::isFinal);
+        NodeResponse answer = Await.result(seconds, () -> HealthVerbs.check(call, check), UpgradeVerbs::isFinal);
         if (!isFinal(answer)) {
-            throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE,
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE,
                     "After " + seconds + " seconds it is still not safe to stop node " + call.node() + ". "
                             + HealthVerbs.finding(answer));
         }
         if (!answer.isOk()) {
             String warning = "Warning: waiting does not help. " + HealthVerbs.finding(answer);
-            call.tell(warning, Texts.NODES.objectNode().put("message", warning).put("result", "ok"));
+            call.tell(
+                    warning,
+                    ValueFormatter.NODES.objectNode().put("message", warning).put("result", "ok"));
         } else if (call.isJson()) {
             call.print("{\"result\":\"ok\"}");
         }
     }
 
-    private static boolean isFinal(Answer check) {
+    private static boolean isFinal(NodeResponse check) {
         return check.isOk() || check.body().path("lasting").asBoolean(false);
     }
 
     /** Whether the node is in maintenance mode. */
-    static boolean isDrained(Call call) {
+    static boolean isDrained(Invocation call) {
         return call.client()
                 .ask("GET", MAINTENANCE, null)
                 .body()
@@ -103,19 +105,19 @@ final class UpgradeVerbs {
                 .asBoolean(false);
     }
 
-    private static void drain(Call call) {
+    private static void drain(Invocation call) {
         call.say("Will put node " + call.node()
                 + " into maintenance mode. The node will no longer serve any client traffic!");
         String path = MAINTENANCE + (call.has("sync") ? "?sync=true" : "");
         setMaintenance(call, "PUT", path);
-        Answer network = call.client().ask("GET", "/health/checks/network-partitions", null);
+        NodeResponse network = call.client().ask("GET", "/health/checks/network-partitions", null);
         SafetyVerbs.networkProblems(network.body()).forEach(call::warn);
         int seconds = Await.seconds(call, AWAIT_SECONDS);
         Await.until(seconds, () -> left(call.client().get(path)).isEmpty());
         JsonNode progress = call.client().get(path);
         if (!left(progress).isEmpty()) {
-            throw CtlFailure.error(
-                    CtlFailure.TIMED_OUT,
+            throw CtlException.error(
+                    CtlException.TIMED_OUT,
                     "After " + seconds + " seconds the node still has " + left(progress)
                             + ". It continues to drain: run 'drain' again to wait longer, or 'revive'.");
         }
@@ -131,19 +133,19 @@ final class UpgradeVerbs {
                 .collect(Collectors.joining(", "));
     }
 
-    private static void revive(Call call) {
+    private static void revive(Invocation call) {
         call.say("Will put node " + call.node() + " back into regular operating mode.");
         setMaintenance(call, "DELETE", MAINTENANCE);
     }
 
-    private static void setMaintenance(Call call, String method, String path) {
+    private static void setMaintenance(Invocation call, String method, String path) {
         ControlClient.accepted(call.client().ask(method, path, null));
     }
 
-    private static void rebalance(Call call) {
+    private static void rebalance(Invocation call) {
         call.client().get("/node");
         call.say("Executing post upgrade tasks...");
         call.say("Rebalancing queue masters...");
-        QueueWaits.rebalance(call, "");
+        QueueOperationWaiter.rebalance(call, "");
     }
 }

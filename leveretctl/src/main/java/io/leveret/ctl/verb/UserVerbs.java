@@ -1,14 +1,14 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.Answer;
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.client.UsageFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.CtlException;
+import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.SaltedHash;
@@ -78,24 +78,24 @@ final class UserVerbs {
                         .withArguments("<username> <tag> [...]", 1, Verb.ANY_NUMBER));
     }
 
-    private static String path(Call call) {
+    private static String path(Invocation call) {
         return PercentEncoding.path("users", call.argument(0));
     }
 
-    private static @Nullable JsonNode user(Call call) {
-        Answer answer = call.client().ask("GET", path(call), null);
+    private static @Nullable JsonNode user(Invocation call) {
+        NodeResponse answer = call.client().ask("GET", path(call), null);
         return answer.isMissing() ? null : ControlClient.accepted(answer).body();
     }
 
-    private static JsonNode existing(Call call, @Nullable JsonNode user) {
+    private static JsonNode existing(Invocation call, @Nullable JsonNode user) {
         if (user == null) {
-            throw CtlFailure.error(CtlFailure.NO_USER, "User \"" + call.argument(0) + "\" does not exist");
+            throw CtlException.error(CtlException.NO_USER, "User \"" + call.argument(0) + "\" does not exist");
         }
         return user;
     }
 
     /** The password: this argument, or a line from standard input. */
-    private static String password(Call call, int index) {
+    private static String password(Invocation call, int index) {
         if (call.arguments().size() > index) {
             return call.argument(index);
         }
@@ -104,45 +104,45 @@ final class UserVerbs {
             String line = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
             return line == null ? "" : line;
         } catch (IOException e) {
-            throw CtlFailure.error(CtlFailure.SOFTWARE, "Password is not provided via argument or stdin");
+            throw CtlException.error(CtlException.SOFTWARE, "Password is not provided via argument or stdin");
         }
     }
 
-    private static void add(Call call) {
+    private static void add(Invocation call) {
         if (call.argument(0).isEmpty()) {
-            throw UsageFailure.badArgument("user cannot be an empty string");
+            throw UsageException.badArgument("user cannot be an empty string");
         }
         JsonNode user = user(call);
         call.say("Adding user \"" + call.argument(0) + "\" ...");
         if (user != null) {
-            throw CtlFailure.error(CtlFailure.SOFTWARE, "User \"" + call.argument(0) + "\" already exists");
+            throw CtlException.error(CtlException.SOFTWARE, "User \"" + call.argument(0) + "\" already exists");
         }
         String password = password(call, 1);
         ObjectNode body = call.has("pre-hashed-password")
-                ? Texts.NODES.objectNode().put("password_hash", password)
+                ? ValueFormatter.NODES.objectNode().put("password_hash", password)
                 : withPassword(password);
-        put(call, body.set("tags", Texts.NODES.arrayNode()));
+        put(call, body.set("tags", ValueFormatter.NODES.arrayNode()));
         call.say("Done. Don't forget to grant the user permissions to some virtual hosts! See '" + call.program()
                 + " help set_permissions' to learn more.");
     }
 
     private static ObjectNode withPassword(String password) {
-        ObjectNode body = Texts.NODES.objectNode();
+        ObjectNode body = ValueFormatter.NODES.objectNode();
         // An empty hash means that the user cannot log in with a password.
         return password.isEmpty() ? body.put("password_hash", "") : body.put("password", password);
     }
 
-    private static void put(Call call, JsonNode body) {
+    private static void put(Invocation call, JsonNode body) {
         ControlClient.accepted(call.client().ask("PUT", path(call), body));
     }
 
-    private static void authenticate(Call call) {
+    private static void authenticate(Invocation call) {
         call.client().get("/node");
         String user = call.argument(0);
         call.say("Authenticating user \"" + user + "\" ...");
         if (authenticated(call, user, password(call, 1)) == null) {
-            throw CtlFailure.error(
-                    CtlFailure.DATA,
+            throw CtlException.error(
+                    CtlException.DATA,
                     "Error: failed to authenticate user \"" + user + "\"\nuser '" + user + "' - invalid credentials");
         }
         if (call.isJson()) {
@@ -152,22 +152,22 @@ final class UserVerbs {
     }
 
     /** The user, or null for wrong credentials. If the node cannot tell, as under the login throttle, the command fails. */
-    static @Nullable JsonNode authenticated(Call call, String user, String password) {
-        Answer answer =
+    static @Nullable JsonNode authenticated(Invocation call, String user, String password) {
+        NodeResponse answer =
                 call.client().ask("POST", "/authenticate?by=operator&with=password", credentials(user, password));
         return answer.status() == 401 ? null : ControlClient.accepted(answer).body();
     }
 
     /** The login counts as one from the node's own host. */
     static ObjectNode credentials(String user, String password) {
-        return Texts.NODES
+        return ValueFormatter.NODES
                 .objectNode()
                 .put("username", user)
                 .put("password", password)
                 .put("peer_host", "127.0.0.1");
     }
 
-    private static void changePassword(Call call) {
+    private static void changePassword(Invocation call) {
         JsonNode user = user(call);
         call.say("Changing password for user \"" + call.argument(0) + "\" ...");
         put(
@@ -175,32 +175,32 @@ final class UserVerbs {
                 withPassword(password(call, 1)).set("tags", existing(call, user).path("tags")));
     }
 
-    private static void clearPassword(Call call) {
+    private static void clearPassword(Invocation call) {
         JsonNode user = user(call);
         call.say("Clearing password for user \"" + call.argument(0) + "\" ...");
         put(call, withPassword("").set("tags", existing(call, user).path("tags")));
     }
 
-    private static void setTags(Call call) {
+    private static void setTags(Invocation call) {
         JsonNode user = user(call);
         List<String> tags = call.arguments().subList(1, call.arguments().size());
         call.say("Setting tags for user \"" + call.argument(0) + "\" to [" + String.join(", ", tags) + "] ...");
-        ObjectNode body = Texts.NODES.objectNode();
+        ObjectNode body = ValueFormatter.NODES.objectNode();
         body.set("password_hash", existing(call, user).path("password_hash"));
         body.set("hashing_algorithm", existing(call, user).path("hashing_algorithm"));
-        body.set("tags", Texts.of(tags));
+        body.set("tags", ValueFormatter.of(tags));
         put(call, body);
     }
 
-    private static void delete(Call call) {
+    private static void delete(Invocation call) {
         call.client().get("/node");
         call.say("Deleting user \"" + call.argument(0) + "\" ...");
         call.client()
                 .ask("DELETE", path(call), null)
-                .found(CtlFailure.error(CtlFailure.NO_USER, "User \"" + call.argument(0) + "\" does not exist"));
+                .found(CtlException.error(CtlException.NO_USER, "User \"" + call.argument(0) + "\" does not exist"));
     }
 
-    private static void list(Call call) {
+    private static void list(Invocation call) {
         JsonNode users = call.client().get("/users");
         call.say("Listing users ...");
         Listing listing = new Listing(call, List.of("user", "tags"));
@@ -208,28 +208,31 @@ final class UserVerbs {
         listing.printStream();
     }
 
-    private static void listLimits(Call call) {
+    private static void listLimits(Invocation call) {
         if (call.has("global")) {
             JsonNode limits = call.client().get("/user-limits");
             call.say("Listing limits for all users ...");
             Listing listing = new Listing(call, List.of("user", "limits"));
-            limits.forEach(each -> listing.add(
-                    Map.of("user", each.path("user"), "limits", Texts.of(Texts.sortedJson(each.path("value"))))));
+            limits.forEach(each -> listing.add(Map.of(
+                    "user",
+                    each.path("user"),
+                    "limits",
+                    ValueFormatter.of(ValueFormatter.sortedJson(each.path("value"))))));
             listing.printList();
             return;
         }
         String user = call.options().getOrDefault("user", "guest");
-        Answer answer = call.client().ask("GET", PercentEncoding.path("user-limits", user), null);
+        NodeResponse answer = call.client().ask("GET", PercentEncoding.path("user-limits", user), null);
         call.say("Listing limits for user \"" + user + "\" ...");
         JsonNode first = answer.found(noSuchUser(user)).path(0);
-        call.print(first.has("value") ? Texts.sortedJson(first.path("value")) : "{}");
+        call.print(first.has("value") ? ValueFormatter.sortedJson(first.path("value")) : "{}");
     }
 
-    static CtlFailure noSuchUser(String user) {
-        return CtlFailure.error(CtlFailure.UNAVAILABLE, "{:no_such_user, \"" + user + "\"}");
+    static CtlException noSuchUser(String user) {
+        return CtlException.error(CtlException.UNAVAILABLE, "{:no_such_user, \"" + user + "\"}");
     }
 
-    private static void setLimits(Call call) {
+    private static void setLimits(Invocation call) {
         call.client().get("/node");
         call.say("Setting user limits to \"" + call.argument(1) + "\" for user \"" + call.argument(0) + "\" ...");
         JsonNode limits = PolicyVerbs.parsed(call.argument(1));
@@ -238,8 +241,8 @@ final class UserVerbs {
                 .filter(entry -> !known.contains(entry.getKey()))
                 .findFirst()
                 .ifPresent(entry -> {
-                    throw CtlFailure.error(
-                            CtlFailure.UNAVAILABLE,
+                    throw CtlException.error(
+                            CtlException.UNAVAILABLE,
                             "Unrecognised terms [{<<\"" + entry.getKey() + "\">>," + entry.getValue()
                                     + "}] in user-limits");
                 });
@@ -247,14 +250,14 @@ final class UserVerbs {
             throw noSuchUser(call.argument(0));
         }
         limits.properties().forEach(entry -> {
-            ObjectNode body = Texts.NODES.objectNode().set("value", entry.getValue());
-            Answer answer = call.client()
+            ObjectNode body = ValueFormatter.NODES.objectNode().set("value", entry.getValue());
+            NodeResponse answer = call.client()
                     .ask("PUT", PercentEncoding.path("user-limits", call.argument(0), entry.getKey()), body);
             ControlClient.accepted(answer);
         });
     }
 
-    private static void clearLimits(Call call) {
+    private static void clearLimits(Invocation call) {
         call.client().get("/node");
         String user = call.argument(0);
         boolean isAll = call.argument(1).equals("all");

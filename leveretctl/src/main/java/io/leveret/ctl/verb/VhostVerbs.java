@@ -1,13 +1,13 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.Answer;
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.command.Call;
+import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
-import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import java.util.List;
@@ -88,23 +88,23 @@ final class VhostVerbs {
                         .withOptions(Option.VHOST));
     }
 
-    private static void add(Call call) {
+    private static void add(Invocation call) {
         call.client().get("/node");
         call.say("Adding vhost \"" + call.argument(0) + "\" ...");
         save(call);
     }
 
-    private static void update(Call call) {
-        Answer known = call.client().ask("GET", PercentEncoding.path("vhosts", call.argument(0)), null);
+    private static void update(Invocation call) {
+        NodeResponse known = call.client().ask("GET", PercentEncoding.path("vhosts", call.argument(0)), null);
         call.say("Updating metadata of vhost \"" + call.argument(0) + "\" ...");
         if (known.isMissing()) {
-            throw CtlFailure.noVhost(call.argument(0));
+            throw CtlException.noVhost(call.argument(0));
         }
         save(call);
     }
 
-    private static void save(Call call) {
-        ObjectNode body = Texts.NODES.objectNode();
+    private static void save(Invocation call) {
+        ObjectNode body = ValueFormatter.NODES.objectNode();
         if (call.has("description")) {
             body.put("description", call.option("description"));
         }
@@ -114,61 +114,61 @@ final class VhostVerbs {
         if (call.has("tags")) {
             body.set(
                     "tags",
-                    Texts.of(List.of(
+                    ValueFormatter.of(List.of(
                             call.options().getOrDefault("tags", "").strip().split("\\s*,\\s*"))));
         }
         ControlClient.accepted(call.client().ask("PUT", PercentEncoding.path("vhosts", call.argument(0)), body));
     }
 
-    private static void delete(Call call) {
+    private static void delete(Invocation call) {
         call.client().get("/node");
         call.say("Deleting vhost \"" + call.argument(0) + "\" ...");
         call.client()
                 .ask("DELETE", PercentEncoding.path("vhosts", call.argument(0)), null)
-                .found(CtlFailure.noVhost(call.argument(0)));
+                .found(CtlException.noVhost(call.argument(0)));
     }
 
-    private static void trace(Call call, boolean isOn) {
+    private static void trace(Invocation call, boolean isOn) {
         call.say((isOn ? "Starting" : "Stopping") + " tracing for vhost \"" + call.vhost() + "\" ...");
         String path = PercentEncoding.path("vhosts", call.vhost());
         if (call.client().ask("GET", path, null).isMissing()) {
-            throw CtlFailure.noVhost(call.vhost());
+            throw CtlException.noVhost(call.vhost());
         }
         ControlClient.accepted(
-                call.client().ask("PUT", path, Texts.NODES.objectNode().put("tracing", isOn)));
+                call.client().ask("PUT", path, ValueFormatter.NODES.objectNode().put("tracing", isOn)));
         call.conclude("Trace " + (isOn ? "enabled" : "disabled") + " for vhost " + call.vhost());
     }
 
-    private static void setTags(Call call) {
+    private static void setTags(Invocation call) {
         call.client().get("/node");
         List<String> tags = call.arguments().subList(1, call.arguments().size());
         call.say("Setting tags for virtual host \"" + call.argument(0) + "\" to [" + String.join(", ", tags) + "] ...");
         String path = PercentEncoding.path("vhosts", call.argument(0));
         if (call.client().ask("GET", path, null).isMissing()) {
-            throw CtlFailure.error(CtlFailure.DATA, "Virtual host \"" + call.argument(0) + "\" does not exist");
+            throw CtlException.error(CtlException.DATA, "Virtual host \"" + call.argument(0) + "\" does not exist");
         }
-        JsonNode body = Texts.NODES.objectNode().set("tags", Texts.of(tags));
+        JsonNode body = ValueFormatter.NODES.objectNode().set("tags", ValueFormatter.of(tags));
         ControlClient.accepted(call.client().ask("PUT", path, body));
     }
 
-    private static void list(Call call) {
+    private static void list(Invocation call) {
         List<String> columns = Listing.columns(call, List.of("name"), COLUMNS);
         JsonNode vhosts = call.client().get("/vhosts?disable_stats=true");
         call.say("Listing vhosts ...");
         new Listing(call, columns).addAll(vhosts).printStream();
     }
 
-    private static void checkExists(Call call) {
+    private static void checkExists(Invocation call) {
         if (call.client()
                 .ask("GET", PercentEncoding.path("vhosts", call.vhost()), null)
                 .isMissing()) {
-            throw CtlFailure.noVhost(call.vhost());
+            throw CtlException.noVhost(call.vhost());
         }
     }
 
-    private static void listLimits(Call call) {
+    private static void listLimits(Invocation call) {
         String path = call.has("global") ? "/vhost-limits" : PercentEncoding.path("vhost-limits", call.vhost());
-        Answer answer = call.client().ask("GET", path, null);
+        NodeResponse answer = call.client().ask("GET", path, null);
         call.say(
                 call.has("global")
                         ? "Listing limits for all vhosts ..."
@@ -179,16 +179,19 @@ final class VhostVerbs {
         JsonNode limits = ControlClient.accepted(answer).body();
         if (call.has("global") || call.isJson()) {
             Listing listing = new Listing(call, List.of("vhost", "limits"));
-            limits.forEach(each -> listing.add(
-                    Map.of("vhost", each.path("vhost"), "limits", Texts.of(Texts.sortedJson(each.path("value"))))));
+            limits.forEach(each -> listing.add(Map.of(
+                    "vhost",
+                    each.path("vhost"),
+                    "limits",
+                    ValueFormatter.of(ValueFormatter.sortedJson(each.path("value"))))));
             listing.printList();
             return;
         }
         JsonNode first = limits.path(0).path("value");
-        call.print(first.isObject() && !first.isEmpty() ? Texts.sortedJson(first) : "");
+        call.print(first.isObject() && !first.isEmpty() ? ValueFormatter.sortedJson(first) : "");
     }
 
-    private static void setLimits(Call call) {
+    private static void setLimits(Invocation call) {
         call.client().get("/node");
         call.say("Setting vhost limits to \"" + call.argument(0) + "\" for vhost \"" + call.vhost() + "\" ...");
         JsonNode limits = PolicyVerbs.parsed(call.argument(0));
@@ -197,8 +200,8 @@ final class VhostVerbs {
                 .filter(entry -> !LIMITS.contains(entry.getKey()))
                 .findFirst()
                 .ifPresent(entry -> {
-                    throw CtlFailure.error(
-                            CtlFailure.UNAVAILABLE,
+                    throw CtlException.error(
+                            CtlException.UNAVAILABLE,
                             "Validation failed\n\nUnrecognised terms [{<<\"" + entry.getKey() + "\">>,"
                                     + entry.getValue() + "}] in limits\n");
                 });
@@ -207,10 +210,10 @@ final class VhostVerbs {
                         .ask(
                                 "PUT",
                                 PercentEncoding.path("vhost-limits", call.vhost(), entry.getKey()),
-                                Texts.NODES.objectNode().set("value", entry.getValue()))));
+                                ValueFormatter.NODES.objectNode().set("value", entry.getValue()))));
     }
 
-    private static void clearLimits(Call call) {
+    private static void clearLimits(Invocation call) {
         call.client().get("/node");
         call.say("Clearing vhost \"" + call.vhost() + "\" limits ...");
         for (String limit : LIMITS) {
@@ -220,15 +223,15 @@ final class VhostVerbs {
         }
     }
 
-    private static void restartVhost(Call call) {
+    private static void restartVhost(Invocation call) {
         boolean isMissing = call.client()
                 .ask("GET", PercentEncoding.path("vhosts", call.vhost()), null)
                 .isMissing();
         String where = "'" + call.vhost() + "' on node '" + call.node() + "'";
         call.say("Trying to restart vhost " + where + " ...");
         if (isMissing) {
-            throw CtlFailure.error(
-                    CtlFailure.SOFTWARE, "Failed to start vhost " + where + ": there is no such virtual host");
+            throw CtlException.error(
+                    CtlException.SOFTWARE, "Failed to start vhost " + where + ": there is no such virtual host");
         }
         call.print("Vhost '" + call.vhost() + "' is already running on node '" + call.node() + "'");
     }

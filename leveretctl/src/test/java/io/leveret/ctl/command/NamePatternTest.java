@@ -3,7 +3,7 @@ package io.leveret.ctl.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leveret.ctl.client.UsageFailure;
+import io.leveret.ctl.client.UsageException;
 import org.junit.jupiter.api.Test;
 
 class NamePatternTest {
@@ -13,7 +13,7 @@ class NamePatternTest {
 
         assertThat(pattern).accepts("ab").rejects("abc");
         assertThatThrownBy(() -> pattern.test("ab".repeat(500_000)))
-                .isInstanceOf(UsageFailure.class)
+                .isInstanceOf(UsageException.class)
                 .hasMessageContaining("--queues cannot be evaluated");
     }
 }

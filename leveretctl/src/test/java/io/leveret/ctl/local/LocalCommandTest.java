@@ -37,7 +37,7 @@ class LocalCommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"kill", "stop"})
     void endingAStoppedProcessSucceedsAndAnUnknownOneFails(String verb) throws IOException {
-        new ClusterFolder(data).create(3);
+        new ClusterDirectory(data).create(3);
 
         assertThat(run(verb + " rabbit2@localhost")).startsWith("0 rabbit2 is not running");
         assertThat(run(verb + " admin")).startsWith("0 admin is not running");
@@ -49,13 +49,13 @@ class LocalCommandTest {
     @Test
     void downSucceedsWhenNothingRuns() throws IOException {
         assertThat(run("down")).startsWith("0 leveret: there is no cluster");
-        new ClusterFolder(data).create(1);
+        new ClusterDirectory(data).create(1);
         assertThat(run("down")).isEqualTo("0 ");
     }
 
     @Test
     void anotherProgramWithTheIdOfAFormerNodeIsLeftAlone() throws IOException {
-        new ClusterFolder(data).create(1);
+        new ClusterDirectory(data).create(1);
         Process other = new ProcessBuilder("cat").start();
         try {
             Files.writeString(Files.createDirectory(data.resolve("rabbit1")).resolve("node.pid"), other.pid() + "\n");
@@ -80,11 +80,11 @@ class LocalCommandTest {
                 "hidden",
                 "PATH",
                 "/bin");
-        KeptSettings.of(first, data).store(file);
+        SavedEnvironment.of(first, data).store(file);
 
-        assertThat(KeptSettings.of(Map.of("LEVERET_HEARTBEAT", "9"), Path.of("/"))
+        assertThat(SavedEnvironment.of(Map.of("LEVERET_HEARTBEAT", "9"), Path.of("/"))
                         .over(file))
-                .isEqualTo(new KeptSettings(
+                .isEqualTo(new SavedEnvironment(
                         Map.of("LEVERET_HEARTBEAT", "9", "RABBITMQ_DEFAULT_PASS", " zwölf\n=#\\"), data));
     }
 }

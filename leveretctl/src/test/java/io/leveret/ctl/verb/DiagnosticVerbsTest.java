@@ -2,7 +2,7 @@ package io.leveret.ctl.verb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.ctl.Completion;
+import io.leveret.ctl.CommandCompleter;
 import io.leveret.ctl.CtlTest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -85,7 +85,7 @@ class DiagnosticVerbsTest extends CtlTest {
     })
     void theLastWordIsCompleted(String typed, String candidates) {
         answer("GET /queues/shop?disable_stats=true", "[{'name':'orders'},{'name':'o\\nx'},{'name':'bills'}]");
-        Run completed = run((Completion.OPTION + " " + typed).split(" "));
+        Run completed = run((CommandCompleter.OPTION + " " + typed).split(" "));
         assertThat(completed.out().strip().replace('\n', ' ')).isEqualTo(candidates);
         assertThat(completed.err()).isEmpty();
     }

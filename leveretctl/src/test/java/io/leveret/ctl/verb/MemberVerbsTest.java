@@ -3,7 +3,7 @@ package io.leveret.ctl.verb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.ctl.CtlTest;
-import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.client.CtlException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -110,7 +110,7 @@ class MemberVerbsTest extends CtlTest {
                 {"vhost":"/","name":"b","kind":"not_in_sync"},{"vhost":"/","name":"c","kind":"stale_promotion"}]}""");
 
         Run refused = run("forget_cluster_node", "rabbit@mq2");
-        assertThat(refused.status()).isEqualTo(CtlFailure.UNAVAILABLE);
+        assertThat(refused.status()).isEqualTo(CtlException.UNAVAILABLE);
         assertThat(refused.err()).contains("it is not forgotten");
         assertThat(run("forget_cluster_node", "--force", "rabbit@mq2").out())
                 .contains(

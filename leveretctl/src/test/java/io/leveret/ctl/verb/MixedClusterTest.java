@@ -3,7 +3,7 @@ package io.leveret.ctl.verb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.ctl.CtlTest;
-import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.client.CtlException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -39,7 +39,7 @@ class MixedClusterTest extends CtlTest {
         answers.put("GET /nodes", "503 {\"reason\":\"the broker on this node is stopped\"}");
         Run status = run("cluster_status");
         assertThat(status.out()).isEqualTo(MEMBERS);
-        assertThat(status.status()).isEqualTo(CtlFailure.USAGE);
+        assertThat(status.status()).isEqualTo(CtlException.USAGE);
         assertThat(run("await_online_nodes", "1", "-t", "1").err()).contains("timed out");
     }
 

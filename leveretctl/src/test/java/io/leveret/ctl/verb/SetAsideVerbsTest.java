@@ -3,7 +3,7 @@ package io.leveret.ctl.verb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.ctl.CtlTest;
-import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.client.CtlException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -67,7 +67,7 @@ class SetAsideVerbsTest extends CtlTest {
 
         Run run = run("restore_set_aside", "--all", "-t", "1");
 
-        assertThat(run.status()).isEqualTo(CtlFailure.UNAVAILABLE);
+        assertThat(run.status()).isEqualTo(CtlException.UNAVAILABLE);
         assertThat(run.out())
                 .containsOnlyOnce("Waiting up to 1 s: publishers are blocked")
                 .contains("Restored 1 message")

@@ -3,7 +3,7 @@ package io.leveret.ctl.verb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.ctl.CtlTest;
-import io.leveret.ctl.backup.BackupFolder;
+import io.leveret.ctl.backup.BackupDirectory;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -46,7 +46,7 @@ class UpkeepVerbsTest extends CtlTest {
     private String backup() throws IOException {
         assertThat(run("backup", folder.toString()).out()).contains("1 messages in 1 queues");
         String mark = "/global-parameters/leveret-restore-"
-                + new BackupFolder(folder).verify().id();
+                + new BackupDirectory(folder).verify().id();
         answers.put("PUT " + mark, "204");
         requests.clear();
         return mark;
@@ -121,7 +121,7 @@ class UpkeepVerbsTest extends CtlTest {
     @Test
     void onlyTheOwnerMayReadABackup() throws IOException {
         backup();
-        assertThat(Files.getPosixFilePermissions(folder.resolve(BackupFolder.DEFINITIONS)))
+        assertThat(Files.getPosixFilePermissions(folder.resolve(BackupDirectory.DEFINITIONS)))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
 
@@ -129,11 +129,11 @@ class UpkeepVerbsTest extends CtlTest {
     @Test
     void aBackupNeedsNoPosix() throws IOException {
         try (FileSystem zip = FileSystems.newFileSystem(folder.resolve("a.zip"), Map.of("create", "true"))) {
-            BackupFolder backup = new BackupFolder(zip.getPath("monday"));
+            BackupDirectory backup = new BackupDirectory(zip.getPath("monday"));
             backup.create();
-            backup.write(BackupFolder.DEFINITIONS, List.of(Map.of()).iterator());
+            backup.write(BackupDirectory.DEFINITIONS, List.of(Map.of()).iterator());
             backup.finish(List.of());
-            assertThat(new BackupFolder(zip.getPath("monday")).verify().queues())
+            assertThat(new BackupDirectory(zip.getPath("monday")).verify().queues())
                     .isEmpty();
         }
     }
@@ -166,7 +166,7 @@ class UpkeepVerbsTest extends CtlTest {
         };
         assertThat(run("backup", folder.toString()).out())
                 .contains("Left out the messages of queue 'q'", "is complete");
-        assertThat(new BackupFolder(folder).verify().queues()).isEmpty();
+        assertThat(new BackupDirectory(folder).verify().queues()).isEmpty();
         assertThat(folder.resolve("queue-1.jsonl")).doesNotExist();
     }
 

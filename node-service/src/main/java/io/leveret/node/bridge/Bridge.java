@@ -1,8 +1,12 @@
 package io.leveret.node.bridge;
 
+import io.leveret.node.bridge.plan.BridgeException;
+import io.leveret.node.bridge.plan.BridgePlan;
+import io.leveret.node.bridge.plan.BrokerAddress;
+import io.leveret.node.bridge.plan.SourceSpec;
 import io.leveret.node.runtime.BlockingThread;
 import io.leveret.node.runtime.Cancellable;
-import io.leveret.node.runtime.Containment;
+import io.leveret.node.runtime.FaultIsolation;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.HashSet;
@@ -32,7 +36,7 @@ final class Bridge implements BridgeRun.Owner {
     /** Set by {@link #goOn}. */
     private volatile BridgePlan plan;
 
-    private final BridgeEnds ends;
+    private final BridgeContext ends;
     private final NodeClock clock;
     private final SerialExecutor timers;
     private final Runnable whenDone;
@@ -53,7 +57,7 @@ final class Bridge implements BridgeRun.Owner {
      * @param timers runs the timer of the next attempt
      * @param whenDone runs when a limited number of messages was moved: the bridge is of no more use
      */
-    Bridge(BridgePlan plan, BridgeEnds ends, NodeClock clock, SerialExecutor timers, Runnable whenDone) {
+    Bridge(BridgePlan plan, BridgeContext ends, NodeClock clock, SerialExecutor timers, Runnable whenDone) {
         this.plan = plan;
         this.ends = ends;
         this.clock = clock;
@@ -85,7 +89,7 @@ final class Bridge implements BridgeRun.Owner {
     /** The definitions of this cluster have changed. Any thread. @param next continues the plan so far */
     void goOn(BridgePlan next) {
         plan = next;
-        if (plan.from().place() instanceof SourcePlace.Copy) {
+        if (plan.from().place() instanceof SourceSpec.FederatedExchange) {
             thread.execute(() -> {
                 BridgeRun current = run;
                 if (current != null) {
@@ -109,7 +113,9 @@ final class Bridge implements BridgeRun.Owner {
             }
             try {
                 closeRun();
-                if (isForGood && plan.from().place() instanceof SourcePlace.Copy copy && copy.isDeletedAtEnd()) {
+                if (isForGood
+                        && plan.from().place() instanceof SourceSpec.FederatedExchange copy
+                        && copy.isDeletedAtEnd()) {
                     deleteCopy(copy);
                 }
             } finally {
@@ -119,7 +125,7 @@ final class Bridge implements BridgeRun.Owner {
         thread.close();
     }
 
-    private void deleteCopy(SourcePlace.Copy copy) {
+    private void deleteCopy(SourceSpec.FederatedExchange copy) {
         String reason = "";
         for (BrokerAddress each : plan.from().addresses()) {
             try {
@@ -177,7 +183,7 @@ final class Bridge implements BridgeRun.Owner {
         LOG.error("{} failed unexpectedly", plan.shown(), cause);
         BridgeRun current = run;
         if (current != null) {
-            failed(current, Containment.reason(cause));
+            failed(current, FaultIsolation.reason(cause));
         }
     }
 

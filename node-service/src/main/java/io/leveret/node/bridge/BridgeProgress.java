@@ -1,5 +1,6 @@
 package io.leveret.node.bridge;
 
+import io.leveret.node.bridge.plan.BrokerAddress;
 import io.leveret.node.runtime.NodeClock;
 import java.time.Instant;
 import java.time.ZoneOffset;

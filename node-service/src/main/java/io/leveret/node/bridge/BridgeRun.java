@@ -1,5 +1,14 @@
 package io.leveret.node.bridge;
 
+import io.leveret.node.bridge.plan.AckMode;
+import io.leveret.node.bridge.plan.BridgeEndpoints;
+import io.leveret.node.bridge.plan.BridgeException;
+import io.leveret.node.bridge.plan.BridgePlan;
+import io.leveret.node.bridge.plan.BrokerAddress;
+import io.leveret.node.bridge.plan.MessageTransformer;
+import io.leveret.node.bridge.plan.SourceMessage;
+import io.leveret.node.bridge.plan.SourceSettings;
+import io.leveret.node.bridge.plan.SourceSpec;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueDemand;
 import io.leveret.node.runtime.BlockingThread;
@@ -16,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Both ends of a bridge, from their opening to the first failure. All state belongs to the bridge's thread. */
-final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Ends {
+final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Actions {
     private static final Logger LOG = LoggerFactory.getLogger(BridgeRun.class);
     private static final long RETRY_SECONDS_MAX = 60;
     /** How often a bridge that works on demand looks for waiting consumers: while there are some, and else. */
@@ -53,21 +62,21 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Ends
         void completed();
     }
 
-    private interface Attempt {
+    private interface ConnectAttempt {
         void with(BrokerAddress address) throws BridgeException;
     }
 
     private final Owner owner;
-    private final BridgeEnds ends;
+    private final BridgeContext ends;
     private final NodeClock clock;
     private final SerialExecutor timers;
     private final BlockingThread thread;
     private final BridgeProgress progress;
     private final DemandRule demand;
-    private final Lag lag = new Lag();
+    private final LagTracker lag = new LagTracker();
     private @Nullable Source source;
     private @Nullable Target target;
-    private @Nullable Stamp stamp;
+    private @Nullable MessageTransformer stamp;
     private volatile @Nullable Transfer transfer;
     private boolean isPaused;
     private volatile boolean isClosed;
@@ -88,7 +97,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Ends
 
     BridgeRun(
             Owner owner,
-            BridgeEnds ends,
+            BridgeContext ends,
             NodeClock clock,
             SerialExecutor timers,
             BlockingThread thread,
@@ -132,13 +141,13 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Ends
             target = ends.target(plan(), address);
             target.open(this);
         });
-        Source.Opened[] opened = new Source.Opened[1];
+        Source.OpenResult[] opened = new Source.OpenResult[1];
         BrokerAddress from = first(plan().from().addresses(), address -> {
             source = ends.source(plan(), address);
             opened[0] = source.open(this, isPaused);
         });
         // Deliveries wait for this thread, so they find the transfer.
-        stamp = plan().stamp(new Route(ends.clusterName(), from, opened[0].clusterName(), to));
+        stamp = plan().stamp(new BridgeEndpoints(ends.clusterName(), from, opened[0].clusterName(), to));
         long most = plan().from().messagesMax();
         transfer =
                 new Transfer(plan().ackMode(), most == SourceSettings.QUEUE_LENGTH ? opened[0].messages() : most, this);
@@ -150,7 +159,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Ends
             progress.idle(true);
             askDemand(true);
         }
-        if (plan().from().place() instanceof SourcePlace.Queue queue && queue.isOfCopies()) {
+        if (plan().from().place() instanceof SourceSpec.Queue queue && queue.isOfCopies()) {
             measureLag();
         }
     }
@@ -219,7 +228,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Ends
     }
 
     /** Tries the addresses one after the other. @return the first that works */
-    private BrokerAddress first(List<BrokerAddress> addresses, Attempt attempt) throws BridgeException {
+    private BrokerAddress first(List<BrokerAddress> addresses, ConnectAttempt attempt) throws BridgeException {
         BridgeException last = new BridgeException("no URI is configured");
         for (BrokerAddress each : ends.shuffled(addresses)) {
             try {
@@ -271,7 +280,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Ends
 
     /** A pause ends the consumer, and an auto-delete queue would be deleted with its last one. */
     private boolean isDeletedByPause() {
-        return !isPaused && plan().from().place() instanceof SourcePlace.Existing queue && queue.isAutoDelete();
+        return !isPaused && plan().from().place() instanceof SourceSpec.ExistingQueue queue && queue.isAutoDelete();
     }
 
     /** Runs the task on the bridge's thread, unless this run has ended. */

@@ -3,8 +3,9 @@ package io.leveret.node.bridge;
 import io.leveret.model.Causes;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.Creator;
+import io.leveret.node.bridge.plan.BridgeException;
+import io.leveret.node.broker.auth.PermissionChecker;
 import io.leveret.node.broker.auth.Permissions;
-import io.leveret.node.broker.auth.UserRights;
 import io.leveret.node.broker.vhost.VirtualHost;
 import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.runtime.Interruption;
@@ -39,8 +40,8 @@ record LocalBroker(
         return new LocalBroker(vhosts, permissions, clusterName, ownerPrefix, own);
     }
 
-    UserRights rights(@Nullable Creator user) {
-        return new UserRights(permissions, user);
+    PermissionChecker rights(@Nullable Creator user) {
+        return new PermissionChecker(permissions, user);
     }
 
     long nextSerial() {

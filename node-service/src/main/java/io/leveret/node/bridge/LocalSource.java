@@ -1,6 +1,13 @@
 package io.leveret.node.bridge;
 
-import io.leveret.node.broker.message.CopyHeaders;
+import io.leveret.node.bridge.plan.BridgeException;
+import io.leveret.node.bridge.plan.BridgePlan;
+import io.leveret.node.bridge.plan.BrokerAddress;
+import io.leveret.node.bridge.plan.SourceMessage;
+import io.leveret.node.bridge.plan.SourceSpec;
+import io.leveret.node.bridge.plan.Topology;
+import io.leveret.node.bridge.plan.UpstreamBinding;
+import io.leveret.node.broker.message.CcHeaders;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.Subscriber;
@@ -25,10 +32,10 @@ final class LocalSource implements Source {
     private @Nullable VirtualHost vhost;
     private @Nullable SourceQueue queue;
     private @Nullable Listener listener;
-    private @Nullable Consumer consumer;
+    private @Nullable BridgeSubscriber consumer;
     private @Nullable QueueHandle handle;
 
-    /** @param bindings the right bindings of a {@link SourcePlace.Copy} now */
+    /** @param bindings the right bindings of a {@link SourceSpec.FederatedExchange} now */
     LocalSource(
             LocalBroker broker,
             MessagePool memory,
@@ -44,7 +51,7 @@ final class LocalSource implements Source {
     }
 
     @Override
-    public Opened open(Listener hears, boolean isPaused) throws BridgeException {
+    public OpenResult open(Listener hears, boolean isPaused) throws BridgeException {
         listener = hears;
         VirtualHost found = broker.vhost(address.localVhost());
         vhost = found;
@@ -54,7 +61,7 @@ final class LocalSource implements Source {
             queue = declared;
             QueueHandle opened = LocalBroker.await(found.openQueue(declared.name(), owner));
             handle = opened;
-            Consumer made = new Consumer(hears, isPaused);
+            BridgeSubscriber made = new BridgeSubscriber(hears, isPaused);
             consumer = made;
             SubscriptionOptions options = new SubscriptionOptions(
                     owner,
@@ -66,7 +73,7 @@ final class LocalSource implements Source {
                     plan.from().consumerArguments());
             long before = waiting();
             LocalBroker.await(opened.subscribe(made, options).thenAcceptAsync(made::opened, broker.executor()));
-            return new Opened(before, broker.clusterName().get());
+            return new OpenResult(before, broker.clusterName().get());
         } catch (BridgeException e) {
             close();
             throw e;
@@ -88,8 +95,8 @@ final class LocalSource implements Source {
         onConsumer(open -> open.acknowledge(tag, isMultiple));
     }
 
-    private void onConsumer(java.util.function.Consumer<Consumer> task) {
-        Consumer open = consumer;
+    private void onConsumer(java.util.function.Consumer<BridgeSubscriber> task) {
+        BridgeSubscriber open = consumer;
         if (open != null) {
             broker.executor().execute(() -> task.accept(open));
         }
@@ -97,7 +104,7 @@ final class LocalSource implements Source {
 
     @Override
     public void refresh() {
-        CopyBindings copy = queue == null ? null : queue.copy();
+        UpstreamBindingSync copy = queue == null ? null : queue.copy();
         if (copy != null) {
             try {
                 copy.refresh();
@@ -111,17 +118,17 @@ final class LocalSource implements Source {
 
     @Override
     public void close() {
-        onConsumer(Consumer::close);
+        onConsumer(BridgeSubscriber::close);
         consumer = null;
-        if (vhost != null && plan.from().place() instanceof SourcePlace.Exchange) {
+        if (vhost != null && plan.from().place() instanceof SourceSpec.Exchange) {
             vhost.closeOwner(owner);
         }
     }
 
     /** Owned by the event loop. */
-    private final class Consumer implements Subscriber, MessagePool.Holder {
+    private final class BridgeSubscriber implements Subscriber, MessagePool.Holder {
         private final Listener listener;
-        private final HeldBytes held = new HeldBytes();
+        private final UnackedSizeTracker held = new UnackedSizeTracker();
         private final MessagePool.Share share = memory.share(MessagePool.Use.BRIDGES, this);
         private @Nullable Subscription subscription;
         /** Stands for the size of the next delivery, which the queue does not tell. */
@@ -131,7 +138,7 @@ final class LocalSource implements Source {
         private long lowest = 1;
         private boolean isClosed;
 
-        Consumer(Listener listener, boolean isPaused) {
+        BridgeSubscriber(Listener listener, boolean isPaused) {
             this.listener = listener;
             this.isPaused = isPaused;
         }
@@ -176,7 +183,7 @@ final class LocalSource implements Source {
                 lastBytes = bytes;
                 held.add(number, bytes);
                 share.take(bytes);
-                listener.taken(new SourceMessage(number, CopyHeaders.shown(message), isRedelivered));
+                listener.taken(new SourceMessage(number, CcHeaders.shown(message), isRedelivered));
             }
         }
 

@@ -2,19 +2,25 @@ package io.leveret.node.bridge;
 
 import io.leveret.model.definition.Creator;
 import io.leveret.model.definition.QueueKind;
+import io.leveret.node.bridge.plan.AckMode;
+import io.leveret.node.bridge.plan.BridgeException;
+import io.leveret.node.bridge.plan.BridgePlan;
+import io.leveret.node.bridge.plan.BrokerAddress;
+import io.leveret.node.bridge.plan.SourceSpec;
+import io.leveret.node.bridge.plan.Topology;
 import io.leveret.node.broker.auth.AccessRefusedException;
-import io.leveret.node.broker.auth.UserRights;
+import io.leveret.node.broker.auth.PermissionChecker;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueDemand;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.vhost.BrokerException;
-import io.leveret.node.broker.vhost.Confirms;
+import io.leveret.node.broker.vhost.ConfirmAggregator;
 import io.leveret.node.broker.vhost.Firehose;
 import io.leveret.node.broker.vhost.PublishPath;
-import io.leveret.node.broker.vhost.Routed;
+import io.leveret.node.broker.vhost.PublishSource;
+import io.leveret.node.broker.vhost.RoutedMessage;
 import io.leveret.node.broker.vhost.StaleDefinitionsException;
 import io.leveret.node.broker.vhost.VirtualHost;
-import io.leveret.node.broker.vhost.WayIn;
 import io.leveret.node.runtime.MessagePool;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +39,7 @@ final class LocalTarget implements Target {
     private final LocalBroker broker;
     private final BridgePlan plan;
     private final BrokerAddress address;
-    private final Confirms confirms;
+    private final ConfirmAggregator confirms;
     /** Without confirms a message has left its source, and its share, before the queues answer. */
     private final MessagePool.Share unanswered;
 
@@ -46,7 +52,7 @@ final class LocalTarget implements Target {
     private volatile boolean isBlocked;
     private volatile boolean isClosed;
     /** The queues that have refused a message, by its tag. A retry goes only to these. */
-    private final Map<Long, Routed> refused = new ConcurrentHashMap<>();
+    private final Map<Long, RoutedMessage> refused = new ConcurrentHashMap<>();
 
     LocalTarget(LocalBroker broker, MessagePool memory, BridgePlan plan, BrokerAddress address) {
         this.broker = broker;
@@ -62,8 +68,8 @@ final class LocalTarget implements Target {
         listener = hears;
         VirtualHost found = broker.vhost(address.localVhost());
         Creator writer = plan.writer();
-        UserRights rights = broker.rights(writer);
-        Firehose.Tap tap = new Firehose.Tap(
+        PermissionChecker rights = broker.rights(writer);
+        Firehose.TraceContext tap = new Firehose.TraceContext(
                 plan.shown(), 0, writer == null ? "none" : writer.name().value());
         path = found.path(wayIn(), rights, () -> tap);
         Topology topology = new LocalTopology(found, rights, "");
@@ -75,7 +81,7 @@ final class LocalTarget implements Target {
                 throw new BridgeException("queue '" + queue + "' is internal: only the broker publishes to it");
             }
             topology.declareIfMissing(
-                    new SourcePlace.Queue(queue, true, false, plan.to().queueArguments()));
+                    new SourceSpec.Queue(queue, true, false, plan.to().queueArguments()));
             handle = LocalBroker.await(found.openQueue(queue, ""));
         } else if (exchange != null && !exchange.isEmpty()) {
             LocalBroker.await(found.inspectExchange(exchange));
@@ -83,13 +89,13 @@ final class LocalTarget implements Target {
         noticeAlarm();
     }
 
-    private WayIn wayIn() {
+    private PublishSource wayIn() {
         if (plan.to().isKeepingOrigin()) {
-            return WayIn.QUEUE_LINK;
+            return PublishSource.QUEUE_LINK;
         }
-        return plan.from().place() instanceof SourcePlace.Queue source && source.isOfCopies()
-                ? WayIn.STANDBY
-                : WayIn.BRIDGE;
+        return plan.from().place() instanceof SourceSpec.Queue source && source.isOfCopies()
+                ? PublishSource.STANDBY
+                : PublishSource.BRIDGE;
     }
 
     private Listener listener() {
@@ -111,8 +117,8 @@ final class LocalTarget implements Target {
     @Override
     public void publish(long tag, Message message, boolean isRepeated) {
         noticeAlarm();
-        Routed again = refused.remove(tag);
-        Routed routed;
+        RoutedMessage again = refused.remove(tag);
+        RoutedMessage routed;
         try {
             // A queue may have been deleted to be declared with more room.
             routed = again != null && again.queues().stream().noneMatch(QueueHandle::isDeleted)
@@ -164,14 +170,14 @@ final class LocalTarget implements Target {
         return false;
     }
 
-    private Routed destinations(long tag, Message message) throws BridgeException {
+    private RoutedMessage destinations(long tag, Message message) throws BridgeException {
         QueueHandle only = plan.to().isKeepingOrigin() ? handle : null;
-        Routed routed = admit(message, only);
+        RoutedMessage routed = admit(message, only);
         return routed.receivers() == 0 && listener().hasNewDefinitions(tag) ? admit(message, only) : routed;
     }
 
     /** Blocks the bridge's thread while this node's definitions may be stale. */
-    private Routed admit(Message message, @Nullable QueueHandle only) throws BridgeException {
+    private RoutedMessage admit(Message message, @Nullable QueueHandle only) throws BridgeException {
         while (true) {
             try {
                 return only == null ? path().admit(message) : path().admit(message, only);
@@ -202,7 +208,7 @@ final class LocalTarget implements Target {
         }
     }
 
-    private void answered(long tag, Routed routed, List<QueueHandle> refusing, boolean isRetry) {
+    private void answered(long tag, RoutedMessage routed, List<QueueHandle> refusing, boolean isRetry) {
         String only = plan.to().queue();
         // A deleted queue confirms what it drops. A held message is then routed again, like those behind it.
         List<QueueHandle> failed = isRetry && only == null
@@ -211,7 +217,7 @@ final class LocalTarget implements Target {
                         .toList()
                 : refusing;
         if (!failed.isEmpty()) {
-            refused.put(tag, new Routed(routed.message(), failed));
+            refused.put(tag, new RoutedMessage(routed.message(), failed));
             String queue = failed.get(0).name().value();
             listener().refused(List.of(tag), "queue '" + queue + "' is full, or has no leader", true);
         } else if (only != null

@@ -3,8 +3,13 @@ package io.leveret.node.bridge;
 import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.node.bridge.plan.BridgeException;
+import io.leveret.node.bridge.plan.ExchangeSpec;
+import io.leveret.node.bridge.plan.SourceSpec;
+import io.leveret.node.bridge.plan.Topology;
+import io.leveret.node.bridge.plan.UpstreamBinding;
 import io.leveret.node.broker.auth.AccessRefusedException;
-import io.leveret.node.broker.auth.UserRights;
+import io.leveret.node.broker.auth.PermissionChecker;
 import io.leveret.node.broker.vhost.QueueDeclaration;
 import io.leveret.node.broker.vhost.VirtualHost;
 import java.util.Map;
@@ -12,11 +17,11 @@ import java.util.Map;
 /** Declarations in a vhost of this cluster, with the permissions of a user. */
 final class LocalTopology implements Topology {
     private final VirtualHost vhost;
-    private final UserRights rights;
+    private final PermissionChecker rights;
     private final String owner;
 
     /** @param owner of exclusive queues */
-    LocalTopology(VirtualHost vhost, UserRights rights, String owner) {
+    LocalTopology(VirtualHost vhost, PermissionChecker rights, String owner) {
         this.vhost = vhost;
         this.rights = rights;
         this.owner = owner;
@@ -53,7 +58,7 @@ final class LocalTopology implements Topology {
     }
 
     @Override
-    public void declareIfMissing(SourcePlace.Queue wanted) throws BridgeException {
+    public void declareIfMissing(SourceSpec.Queue wanted) throws BridgeException {
         if (!hasQueue(wanted.name())) {
             declare(new QueueDeclaration(
                     wanted.name(), false, wanted.isDurable(), false, wanted.isAutoDelete(), wanted.arguments()));
@@ -85,7 +90,7 @@ final class LocalTopology implements Topology {
     }
 
     @Override
-    public void declareExchange(NewExchange wanted) throws BridgeException {
+    public void declareExchange(ExchangeSpec wanted) throws BridgeException {
         AccessRefusedException[] refusal = new AccessRefusedException[1];
         check(() -> refusal[0] = rights.declareExchange(exchange(wanted.name()), wanted.arguments()));
         LocalBroker.await(vhost.declareExchange(

@@ -3,6 +3,8 @@ package io.leveret.node.bridge;
 import io.leveret.node.amqp.client.ClientConnection;
 import io.leveret.node.amqp.client.ClientException;
 import io.leveret.node.amqp.client.ClientSettings;
+import io.leveret.node.bridge.plan.BridgeException;
+import io.leveret.node.bridge.plan.BrokerAddress;
 import io.leveret.node.runtime.Interruption;
 import io.leveret.node.runtime.NodeClock;
 import java.util.ArrayList;
@@ -23,7 +25,7 @@ public final class RemoteConnections {
 
     private final int messageBytesMax;
     private final NodeClock clock;
-    private final Map<Key, List<Shared>> open = new HashMap<>();
+    private final Map<Key, List<SharedConnection>> open = new HashMap<>();
 
     RemoteConnections(int messageBytesMax, NodeClock clock) {
         this.messageBytesMax = messageBytesMax;
@@ -36,7 +38,7 @@ public final class RemoteConnections {
     public record Endpoint(String vhost, String user, int port) {}
 
     /** A connection that is open, or is being opened by the first that wants it. Guarded by {@link #open}. */
-    private static final class Shared {
+    private static final class SharedConnection {
         final Key key;
         final ClientSettings settings;
         final CompletableFuture<ClientConnection> connection = new CompletableFuture<>();
@@ -45,7 +47,7 @@ public final class RemoteConnections {
 
         int admitted;
 
-        Shared(Key key, ClientSettings settings) {
+        SharedConnection(Key key, ClientSettings settings) {
             this.key = key;
             this.settings = settings;
         }
@@ -66,10 +68,10 @@ public final class RemoteConnections {
 
     /** A part of a connection. */
     final class Lease implements AutoCloseable {
-        private final Shared shared;
+        private final SharedConnection shared;
         private final ClientConnection connection;
 
-        private Lease(Shared shared, ClientConnection connection) {
+        private Lease(SharedConnection shared, ClientConnection connection) {
             this.shared = shared;
             this.connection = connection;
         }
@@ -92,7 +94,7 @@ public final class RemoteConnections {
     Lease open(BrokerAddress address, String name) throws BridgeException {
         Key key = new Key(address, name);
         while (true) {
-            Shared shared = join(key);
+            SharedConnection shared = join(key);
             try {
                 ClientConnection connection = await(shared.connection);
                 synchronized (open) {
@@ -110,11 +112,11 @@ public final class RemoteConnections {
         }
     }
 
-    private Shared join(Key key) throws BridgeException {
-        Shared shared = new Shared(key, settings(key.address()));
+    private SharedConnection join(Key key) throws BridgeException {
+        SharedConnection shared = new SharedConnection(key, settings(key.address()));
         synchronized (open) {
-            List<Shared> known = open.computeIfAbsent(key, first -> new ArrayList<>());
-            for (Shared each : known) {
+            List<SharedConnection> known = open.computeIfAbsent(key, first -> new ArrayList<>());
+            for (SharedConnection each : known) {
                 if (each.mayHaveRoom()) {
                     each.sharers++;
                     return each;
@@ -155,7 +157,7 @@ public final class RemoteConnections {
         }
     }
 
-    private void leave(Shared shared) {
+    private void leave(SharedConnection shared) {
         synchronized (open) {
             if (--shared.sharers > 0) {
                 return;
@@ -172,7 +174,8 @@ public final class RemoteConnections {
     public List<Endpoint> endpoints(String name) {
         List<Endpoint> endpoints = new ArrayList<>();
         synchronized (open) {
-            for (Shared each : open.values().stream().flatMap(List::stream).toList()) {
+            for (SharedConnection each :
+                    open.values().stream().flatMap(List::stream).toList()) {
                 ClientConnection opened = each.opened();
                 if (opened != null && opened.isOpen() && each.key.name().startsWith(name)) {
                     endpoints.add(new Endpoint(each.settings.vhost(), each.settings.user(), opened.localPort()));

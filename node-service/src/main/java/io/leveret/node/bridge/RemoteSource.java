@@ -8,6 +8,11 @@ import io.leveret.node.amqp.client.Delivery;
 import io.leveret.node.amqp.wire.BasicMethod;
 import io.leveret.node.amqp.wire.Method;
 import io.leveret.node.amqp.wire.QueueMethod;
+import io.leveret.node.bridge.plan.BridgeException;
+import io.leveret.node.bridge.plan.BridgePlan;
+import io.leveret.node.bridge.plan.BrokerAddress;
+import io.leveret.node.bridge.plan.SourceSpec;
+import io.leveret.node.bridge.plan.UpstreamBinding;
 import io.leveret.node.runtime.MessagePool;
 import java.util.Objects;
 import java.util.Set;
@@ -22,17 +27,17 @@ final class RemoteSource implements Source {
     private final Function<String, Set<UpstreamBinding>> bindings;
     private final MessagePool memory;
     private final Spool spool;
-    private final PrefetchBySize sizes;
+    private final AdaptivePrefetch sizes;
     private int prefetch;
 
-    private @Nullable Intake intake;
+    private @Nullable DeliveryReceiver intake;
     private RemoteConnections.@Nullable Lease lease;
     private @Nullable ClientChannel channel;
     private @Nullable Listener listener;
     private SourceQueue queue = new SourceQueue("", null);
     private @Nullable String consumerTag;
 
-    /** @param bindings the right bindings of a {@link SourcePlace.Copy} now */
+    /** @param bindings the right bindings of a {@link SourceSpec.FederatedExchange} now */
     RemoteSource(
             RemoteConnections connections,
             MessagePool memory,
@@ -47,24 +52,24 @@ final class RemoteSource implements Source {
         this.memory = memory;
         this.spool = spool;
         int most = plan.from().prefetch();
-        this.sizes = new PrefetchBySize(most);
-        this.prefetch = mayReplaceConsumer(plan) ? Math.min(most, PrefetchBySize.FIRST) : most;
+        this.sizes = new AdaptivePrefetch(most);
+        this.prefetch = mayReplaceConsumer(plan) ? Math.min(most, AdaptivePrefetch.FIRST) : most;
     }
 
     @Override
-    public Opened open(Listener hears, boolean isPaused) throws BridgeException {
+    public OpenResult open(Listener hears, boolean isPaused) throws BridgeException {
         listener = hears;
         RemoteConnections.Lease opened = connections.open(address, plan.connectionName());
         lease = opened;
         try {
             queue = SourceQueue.declare(new RemoteTopology(opened.connection()), plan, bindings);
-            intake = new Intake(hears, memory, spool);
-            channel = opened.connection().openChannel(new Deliveries(hears, intake));
+            intake = new DeliveryReceiver(hears, memory, spool);
+            channel = opened.connection().openChannel(new DeliveryListener(hears, intake));
             long messages = waiting();
             if (!isPaused) {
                 consume();
             }
-            return new Opened(messages, opened.connection().clusterName());
+            return new OpenResult(messages, opened.connection().clusterName());
         } catch (ClientException e) {
             close();
             throw new BridgeException(e.reason());
@@ -111,11 +116,11 @@ final class RemoteSource implements Source {
         channel().call(new BasicMethod.Cancel(tag, false));
     }
 
-    private final class Deliveries implements ChannelListener {
+    private final class DeliveryListener implements ChannelListener {
         private final Source.Listener hears;
-        private final Intake bodies;
+        private final DeliveryReceiver bodies;
 
-        Deliveries(Source.Listener hears, Intake bodies) {
+        DeliveryListener(Source.Listener hears, DeliveryReceiver bodies) {
             this.hears = hears;
             this.bodies = bodies;
         }
@@ -204,18 +209,18 @@ final class RemoteSource implements Source {
      * would be deleted, and a single active consumer would lose its turn. AMQP does not tell what somebody else's queue is.
      */
     private static boolean mayReplaceConsumer(BridgePlan plan) {
-        SourcePlace place = plan.from().place();
-        return place instanceof SourcePlace.Copy
-                || place instanceof SourcePlace.Exchange
-                || (place instanceof SourcePlace.Queue wanted && wanted.isOfCopies())
-                || (place instanceof SourcePlace.Existing existing
+        SourceSpec place = plan.from().place();
+        return place instanceof SourceSpec.FederatedExchange
+                || place instanceof SourceSpec.Exchange
+                || (place instanceof SourceSpec.Queue wanted && wanted.isOfCopies())
+                || (place instanceof SourceSpec.ExistingQueue existing
                         && !existing.isAutoDelete()
                         && !Boolean.TRUE.equals(plan.to().queueArguments().get("x-single-active-consumer")));
     }
 
     @Override
     public void refresh() {
-        CopyBindings copy = queue.copy();
+        UpstreamBindingSync copy = queue.copy();
         if (copy != null) {
             attempt(copy::refresh);
         }

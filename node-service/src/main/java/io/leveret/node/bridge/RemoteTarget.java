@@ -9,6 +9,12 @@ import io.leveret.node.amqp.wire.ConfirmMethod;
 import io.leveret.node.amqp.wire.Method;
 import io.leveret.node.amqp.wire.QueueMethod;
 import io.leveret.node.amqp.wire.ReplyCode;
+import io.leveret.node.bridge.plan.AckMode;
+import io.leveret.node.bridge.plan.BridgeException;
+import io.leveret.node.bridge.plan.BridgePlan;
+import io.leveret.node.bridge.plan.BrokerAddress;
+import io.leveret.node.bridge.plan.SourceSpec;
+import io.leveret.node.bridge.plan.Topology;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueDemand;
 import java.util.List;
@@ -31,7 +37,7 @@ final class RemoteTarget implements Target {
     private final BridgePlan plan;
     private final BrokerAddress address;
     private RemoteConnections.@Nullable Lease lease;
-    private volatile @Nullable Publishes publishes;
+    private volatile @Nullable PublishChannel publishes;
 
     RemoteTarget(RemoteConnections connections, BridgePlan plan, BrokerAddress address) {
         this.connections = connections;
@@ -46,7 +52,7 @@ final class RemoteTarget implements Target {
         lease = opened;
         try {
             declare(new RemoteTopology(opened.connection()));
-            publishes = new Publishes(opened.connection(), hears);
+            publishes = new PublishChannel(opened.connection(), hears);
         } catch (ClientException e) {
             close();
             throw new BridgeException(e.reason());
@@ -62,14 +68,14 @@ final class RemoteTarget implements Target {
         String exchange = plan.to().exchange();
         if (queue != null) {
             topology.declareIfMissing(
-                    new SourcePlace.Queue(queue, true, false, plan.to().queueArguments()));
+                    new SourceSpec.Queue(queue, true, false, plan.to().queueArguments()));
         } else if (exchange != null && !exchange.isEmpty() && !topology.hasExchange(exchange)) {
             throw new BridgeException("exchange '" + exchange + "' not found");
         }
     }
 
     /** A channel and its unconfirmed publishes. */
-    private final class Publishes implements ChannelListener {
+    private final class PublishChannel implements ChannelListener {
         private final Target.Listener hears;
         private final ClientChannel channel;
         private final boolean isConfirming = plan.ackMode() == AckMode.ON_CONFIRM;
@@ -79,7 +85,7 @@ final class RemoteTarget implements Target {
         private long published;
         private @Nullable String closedFor;
 
-        Publishes(ClientConnection connection, Target.Listener hears) throws ClientException {
+        PublishChannel(ClientConnection connection, Target.Listener hears) throws ClientException {
             this.hears = hears;
             this.channel = connection.openChannel(this);
             if (isConfirming) {
@@ -159,11 +165,11 @@ final class RemoteTarget implements Target {
 
     @Override
     public void publish(long tag, Message message, boolean isRepeated) {
-        Publishes current = Objects.requireNonNull(publishes, "not open");
+        PublishChannel current = Objects.requireNonNull(publishes, "not open");
         // Only a retry reopens the channel, so that later messages do not pass the refused ones.
         if (isRepeated && current.hasEnded()) {
             try {
-                current = new Publishes(Objects.requireNonNull(lease).connection(), current.hears);
+                current = new PublishChannel(Objects.requireNonNull(lease).connection(), current.hears);
                 publishes = current;
             } catch (ClientException e) {
                 current.hears.ended(e.reason());
@@ -184,14 +190,14 @@ final class RemoteTarget implements Target {
     }
 
     private long unsentBytes() {
-        Publishes current = publishes;
+        PublishChannel current = publishes;
         return current == null ? 0 : current.channel.unsentBytes();
     }
 
     /** The other broker does not say whether its consumers have room, so the number of consumers stands for it. */
     @Override
     public CompletionStage<QueueDemand> demand(Runnable whenConsumersLeave) {
-        Publishes current = publishes;
+        PublishChannel current = publishes;
         String queue = plan.to().queue();
         if (current == null || queue == null) {
             return CompletableFuture.completedFuture(ALWAYS);
@@ -204,7 +210,7 @@ final class RemoteTarget implements Target {
 
     @Override
     public void close() {
-        Publishes last = publishes;
+        PublishChannel last = publishes;
         publishes = null;
         if (last != null && last.isConfirming) {
             last.channel.abandon();

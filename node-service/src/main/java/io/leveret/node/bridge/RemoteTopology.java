@@ -8,6 +8,11 @@ import io.leveret.node.amqp.wire.ExchangeMethod;
 import io.leveret.node.amqp.wire.Method;
 import io.leveret.node.amqp.wire.QueueMethod;
 import io.leveret.node.amqp.wire.ReplyCode;
+import io.leveret.node.bridge.plan.BridgeException;
+import io.leveret.node.bridge.plan.ExchangeSpec;
+import io.leveret.node.bridge.plan.SourceSpec;
+import io.leveret.node.bridge.plan.Topology;
+import io.leveret.node.bridge.plan.UpstreamBinding;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -74,7 +79,7 @@ final class RemoteTopology implements Topology {
     }
 
     @Override
-    public void declareIfMissing(SourcePlace.Queue queue) throws BridgeException {
+    public void declareIfMissing(SourceSpec.Queue queue) throws BridgeException {
         if (!hasQueue(queue.name())) {
             call(new QueueMethod.Declare(
                     queue.name(),
@@ -100,7 +105,7 @@ final class RemoteTopology implements Topology {
     }
 
     @Override
-    public void declareExchange(NewExchange wanted) throws BridgeException {
+    public void declareExchange(ExchangeSpec wanted) throws BridgeException {
         call(new ExchangeMethod.Declare(
                 wanted.name(),
                 wanted.type(),

@@ -1,5 +1,8 @@
 package io.leveret.node.bridge;
 
+import io.leveret.node.bridge.plan.BridgeException;
+import io.leveret.node.bridge.plan.SourceMessage;
+
 /** Where a running bridge takes messages. All methods are called on the bridge's thread, and may block. */
 interface Source {
     /** Hears of messages, on any thread. */
@@ -25,14 +28,14 @@ interface Source {
      * @param messages how many messages the queue had
      * @param clusterName the name that the broker gives itself; empty when it gives none
      */
-    record Opened(long messages, String clusterName) {}
+    record OpenResult(long messages, String clusterName) {}
 
     /**
      * Prepares the source, and begins to deliver unless it is paused. Leaves nothing open when it fails.
      *
      * @param isPaused deliveries begin with {@link #pause}
      */
-    Opened open(Listener listener, boolean isPaused) throws BridgeException;
+    OpenResult open(Listener listener, boolean isPaused) throws BridgeException;
 
     /** How many messages wait in the queue, without those that are delivered. */
     long waiting() throws BridgeException;

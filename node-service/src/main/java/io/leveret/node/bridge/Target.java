@@ -1,5 +1,6 @@
 package io.leveret.node.bridge;
 
+import io.leveret.node.bridge.plan.BridgeException;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueDemand;
 import io.leveret.node.broker.queue.QueueHandle;

@@ -1,5 +1,7 @@
 package io.leveret.node.bridge;
 
+import io.leveret.node.bridge.plan.AckMode;
+import io.leveret.node.bridge.plan.SourceMessage;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -16,7 +18,7 @@ final class Transfer {
     static final int SINGLY_AFTER_REFUSAL = 100;
 
     /** Does what this class decides. */
-    interface Ends {
+    interface Actions {
         /** After false, {@link Transfer#flow} is called when the target has caught up. */
         boolean isWritable();
 
@@ -27,7 +29,7 @@ final class Transfer {
     }
 
     private final AckMode mode;
-    private final Ends ends;
+    private final Actions ends;
     /** By their tags, like the unconfirmed ones. So refused messages come first. */
     private final NavigableMap<Long, SourceMessage> waiting = new TreeMap<>();
 
@@ -41,7 +43,7 @@ final class Transfer {
     private boolean isResting;
 
     /** @param left after so many messages the transfer is complete; negative: never */
-    Transfer(AckMode mode, long left, Ends ends) {
+    Transfer(AckMode mode, long left, Actions ends) {
         this.mode = mode;
         this.left = left;
         this.ends = ends;

@@ -1,6 +1,6 @@
 /**
  * Bridges: each takes messages from a queue or an exchange of one broker, and gives them to another broker. Shovels,
- * federation links and migrations are bridges. Start with {@link io.leveret.node.bridge.Bridges}, then
+ * federation links and migrations are bridges. Start with {@link io.leveret.node.bridge.BridgeManager}, then
  * {@link io.leveret.node.bridge.Bridge}.
  */
 @NullMarked

@@ -2,7 +2,7 @@ package io.leveret.node.clients;
 
 import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.Permissions;
-import io.leveret.node.broker.auth.UsageElsewhere;
+import io.leveret.node.broker.auth.RemoteUsageProvider;
 import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.runtime.MessagePool;
 import java.util.function.BooleanSupplier;
@@ -18,7 +18,7 @@ public record BrokerServices(
         VirtualHosts vhosts,
         Authenticator authenticator,
         Permissions permissions,
-        UsageElsewhere usage,
+        RemoteUsageProvider usage,
         MessagePool memory,
         SendSpool spool,
         BooleanSupplier isCongested) {}

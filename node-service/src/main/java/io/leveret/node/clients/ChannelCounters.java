@@ -8,25 +8,25 @@ import java.util.List;
 import java.util.Map;
 
 /** The counters of one channel. Used on the connection's event loop. */
-final class ChannelCounters implements PublishServices.Counts {
+public final class ChannelCounters implements PublishServices.PublishRecorder {
     /** Deliveries from further queues appear only in the sums of the channel. */
-    static final int QUEUES_MAX = 256;
+    public static final int QUEUES_MAX = 256;
 
     long published;
     long routed;
-    long confirmed;
-    long returnedUnroutable;
-    long droppedUnroutable;
-    final ExchangeCounts exchanges = new ExchangeCounts();
+    public long confirmed;
+    public long returnedUnroutable;
+    public long droppedUnroutable;
+    public final ExchangeCounts exchanges = new ExchangeCounts();
 
     /** Direct replies, and deliveries from the queues beyond {@link #QUEUES_MAX}. */
-    final DeliveryCounts otherDeliveries = new DeliveryCounts();
+    public final DeliveryCounts otherDeliveries = new DeliveryCounts();
 
     private final Map<String, DeliveryCounts> byQueue = new HashMap<>();
-    private final ClientTotals.Share share;
+    private final ClientTotals.Contribution share;
     private long publishedWithoutConfirm = Long.MAX_VALUE;
 
-    ChannelCounters(ClientTotals totals) {
+    public ChannelCounters(ClientTotals totals) {
         this.share = totals.newShare();
     }
 
@@ -38,25 +38,25 @@ final class ChannelCounters implements PublishServices.Counts {
     }
 
     /** The channel is in confirm mode from now on. */
-    void confirmSelected() {
+    public void confirmSelected() {
         publishedWithoutConfirm = Math.min(publishedWithoutConfirm, published);
     }
 
     /** The counts for a queue. A subscription keeps them, so that a delivery needs no look-up. */
-    DeliveryCounts of(QueueName queue) {
+    public DeliveryCounts of(QueueName queue) {
         return byQueue.size() < QUEUES_MAX
                 ? byQueue.computeIfAbsent(queue.value(), name -> new DeliveryCounts())
                 : byQueue.getOrDefault(queue.value(), otherDeliveries);
     }
 
-    List<ChannelStatistics.Deliveries> deliveries() {
+    public List<ChannelStatistics.Deliveries> deliveries() {
         return byQueue.entrySet().stream()
                 .map(each -> each.getValue().snapshot(each.getKey()))
                 .toList();
     }
 
     /** Sums the counters up, and brings the totals of the node up to date with them. */
-    ChannelStatistics.Counters report() {
+    public ChannelStatistics.Counters report() {
         DeliveryCounts all = new DeliveryCounts();
         all.add(otherDeliveries);
         byQueue.values().forEach(all::add);

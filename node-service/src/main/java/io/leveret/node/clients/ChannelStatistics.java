@@ -33,7 +33,7 @@ public record ChannelStatistics(
         boolean isConfirm,
         Counters counters,
         List<Exchange> exchanges,
-        List<Copies> copies,
+        List<QueuePublishes> copies,
         List<Deliveries> deliveries,
         List<Consumer> consumers) {
 
@@ -61,7 +61,7 @@ public record ChannelStatistics(
     public record Exchange(String exchange, long publishIn, long publishOut, long returned, long dropped) {}
 
     /** The publishes of the channel to one exchange that one queue has received. */
-    public record Copies(String exchange, String queue, long count) {}
+    public record QueuePublishes(String exchange, String queue, long count) {}
 
     /** What the channel has taken from one queue. */
     public record Deliveries(

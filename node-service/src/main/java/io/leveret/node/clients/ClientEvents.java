@@ -2,8 +2,8 @@ package io.leveret.node.clients;
 
 import io.leveret.model.QueueName;
 import io.leveret.node.broker.definitions.QueueOwner;
-import io.leveret.node.broker.event.ArgumentTexts;
 import io.leveret.node.broker.event.BrokerEvents;
+import io.leveret.node.broker.event.EventArgumentFormatter;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Publishes events of logins, connections, channels and consumers of this node: see docs/reference/events.md. Costs one
  * look-up each while nobody wants them. Called on the event loop of the connection concerned.
  */
-final class ClientEvents implements ConnectionContext.Events {
+final class ClientEvents implements ConnectionContext.LifecycleListener {
 
     private static final String AUTHOR = "user_who_performed_action";
 
@@ -84,7 +84,7 @@ final class ClientEvents implements ConnectionContext.Events {
         fields.put("name", now.name());
         fields.put("user_provided_name", givenName == null ? "" : givenName);
         fields.put("node", QueueOwner.parse(owner).node().value());
-        fields.put("client_properties", ArgumentTexts.of(now.clientProperties()));
+        fields.put("client_properties", EventArgumentFormatter.of(now.clientProperties()));
         return fields;
     }
 
@@ -174,7 +174,7 @@ final class ClientEvents implements ConnectionContext.Events {
             fields.put("exclusive", options.isExclusive());
             fields.put("ack_required", !isNoAck);
             fields.put("prefetch_count", (long) options.prefetch());
-            fields.put("arguments", ArgumentTexts.of(options.arguments()));
+            fields.put("arguments", EventArgumentFormatter.of(options.arguments()));
             to.publish("consumer.created", fields);
         }
     }

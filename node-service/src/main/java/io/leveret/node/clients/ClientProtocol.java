@@ -17,7 +17,7 @@ public interface ClientProtocol {
      * @param inEvents as RabbitMQ writes it there
      * @param inMetrics the label of its login attempts
      */
-    record Names(String inLogs, String inListings, String inEvents, String inMetrics) {}
+    record DisplayNames(String inLogs, String inListings, String inEvents, String inMetrics) {}
 
     /** The protocol's side of one socket. Used on the socket's event loop. */
     interface Connection {
@@ -42,7 +42,7 @@ public interface ClientProtocol {
         void disconnected();
     }
 
-    Names names();
+    DisplayNames names();
 
     /** Whether the node goes on without a port of this protocol that it cannot open. */
     default boolean isOptional() {

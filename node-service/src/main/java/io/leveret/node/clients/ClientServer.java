@@ -3,7 +3,7 @@ package io.leveret.node.clients;
 import io.leveret.model.Networks;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.FaultHandler;
-import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.HeapBudget;
 import io.leveret.node.runtime.ListenException;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.tls.TlsProtocols;
@@ -50,7 +50,7 @@ public final class ClientServer implements AutoCloseable {
     private final FaultHandler faults;
     private final ConnectionRegistry registry;
 
-    private final Admission admission;
+    private final AdmissionController admission;
     private final AcceptLimit limit = AcceptLimit.ofProcess();
     private final List<ClientProtocol> protocols = new ArrayList<>();
     private final List<Channel> listeners = new ArrayList<>();
@@ -72,7 +72,8 @@ public final class ClientServer implements AutoCloseable {
         this.loops = loops;
         this.clock = clock;
         this.faults = faults;
-        this.admission = new Admission(limits, services.permissions(), services.usage(), ownerPrefix.hashCode());
+        this.admission =
+                new AdmissionController(limits, services.permissions(), services.usage(), ownerPrefix.hashCode());
         this.registry = new ConnectionRegistry(admission);
     }
 
@@ -104,7 +105,7 @@ public final class ClientServer implements AutoCloseable {
 
     /** Lets clients take only the heap that definitions of this size leave. */
     public void shareHeapWith(LongSupplier definitionBytes) {
-        admission.limitHeap(() -> HeapShare.CLIENTS.beside(definitionBytes.getAsLong(), HeapShare.heapBytes()));
+        admission.limitHeap(() -> HeapBudget.CLIENTS.beside(definitionBytes.getAsLong(), HeapBudget.heapBytes()));
     }
 
     /** The connections of this server. */
@@ -188,7 +189,8 @@ public final class ClientServer implements AutoCloseable {
                             addHandlers(socket, protocol, tls);
                         } else {
                             socket.pipeline()
-                                    .addLast(new ProxyGreeting(proxies, () -> addHandlers(socket, protocol, tls)));
+                                    .addLast(new ProxyProtocolHandler(
+                                            proxies, () -> addHandlers(socket, protocol, tls)));
                         }
                     }
                 });
@@ -213,7 +215,7 @@ public final class ClientServer implements AutoCloseable {
 
     private void addHandlers(Channel socket, ClientProtocol protocol, @Nullable TlsConfig tls) {
         if (tls != null) {
-            socket.pipeline().addLast(tlsHandler(tls)).addLast(new TlsGreeting());
+            socket.pipeline().addLast(tlsHandler(tls)).addLast(new TlsHandshakeHandler());
         }
         protocol.addHandlers(socket.pipeline());
         socket.pipeline().addLast(new SocketHandler(executor -> protocol.open(socket, executor, this), loops, faults));

@@ -44,12 +44,12 @@ public final class ClientTotals {
         sums.addAndGet(Total.ROUTED.ordinal(), queues);
     }
 
-    Share newShare() {
-        return new Share();
+    Contribution newShare() {
+        return new Contribution();
     }
 
     /** The part of one channel or connection in the sums. Used on its event loop. */
-    final class Share {
+    final class Contribution {
         private final long[] added = new long[sums.length()];
 
         void update(ChannelStatistics.Counters channel) {

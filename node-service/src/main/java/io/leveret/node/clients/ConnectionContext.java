@@ -3,7 +3,7 @@ package io.leveret.node.clients;
 import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
 import io.leveret.node.broker.auth.Login;
-import io.leveret.node.broker.auth.UserRights;
+import io.leveret.node.broker.auth.PermissionChecker;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.broker.vhost.Firehose;
 import io.leveret.node.broker.vhost.VirtualHost;
@@ -22,18 +22,18 @@ public record ConnectionContext(
         String owner,
         Login login,
         VirtualHost vhost,
-        UserRights rights,
+        PermissionChecker rights,
         SerialExecutor executor,
         NodeClock clock,
         SendBuffer out,
         ReadingGate reading,
         PublishWindow window,
         ServerLimits limits,
-        Admission admission,
-        Events events) {
+        AdmissionController admission,
+        LifecycleListener events) {
 
     /** Hears of the channels and consumers of all connections. Called on the event loop of the connection. */
-    interface Events {
+    public interface LifecycleListener {
         void channelOpened(ConnectionContext connection, int channel);
 
         void channelClosed(ConnectionContext connection, int channel);
@@ -50,8 +50,8 @@ public record ConnectionContext(
     }
 
     /** This connection and one of its channels, for traces. */
-    Firehose.Tap tap(int channel) {
-        return new Firehose.Tap(name, channel, login.user().value());
+    public Firehose.TraceContext tap(int channel) {
+        return new Firehose.TraceContext(name, channel, login.user().value());
     }
 
     public QueueName queue(String queue) {

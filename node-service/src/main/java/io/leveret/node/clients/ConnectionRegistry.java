@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  * The open client connections of this node: lists, blocks and closes them. Any thread; statistics are read on the event loop of each connection.
  */
 public final class ConnectionRegistry {
-    private final Admission admission;
+    private final AdmissionController admission;
     private final ClientTotals totals = new ClientTotals();
-    private final Map<OpenConnection, ClientTotals.Share> shares = new ConcurrentHashMap<>();
+    private final Map<OpenConnection, ClientTotals.Contribution> shares = new ConcurrentHashMap<>();
     private final Set<OpenConnection> open = shares.keySet();
     private final AtomicLong serials = new AtomicLong();
     private final AtomicLong connectionsOpened = new AtomicLong();
@@ -42,7 +42,7 @@ public final class ConnectionRegistry {
     private volatile @Nullable String alarm;
     private volatile Set<VhostName> switching = Set.of();
 
-    ConnectionRegistry(Admission admission) {
+    ConnectionRegistry(AdmissionController admission) {
         this.admission = admission;
     }
 
@@ -72,7 +72,7 @@ public final class ConnectionRegistry {
 
     private ConnectionStatistics report(OpenConnection connection) {
         ConnectionStatistics statistics = connection.statistics();
-        ClientTotals.Share share = shares.get(connection);
+        ClientTotals.Contribution share = shares.get(connection);
         if (share != null) {
             share.update(statistics);
         }
@@ -90,18 +90,18 @@ public final class ConnectionRegistry {
     }
 
     /** A connection by its name in listings. */
-    public record Named(String name, String peerHost, int peerPort) {}
+    public record ConnectionInfo(String name, String peerHost, int peerPort) {}
 
     /** Finds the open connections of this node that own exclusive queues under these ids. */
-    public Map<String, Named> owners(Set<String> ids) {
-        Map<String, Named> found = new HashMap<>();
+    public Map<String, ConnectionInfo> owners(Set<String> ids) {
+        Map<String, ConnectionInfo> found = new HashMap<>();
         if (!ids.isEmpty()) {
             for (OpenConnection each : open) {
                 if (ids.contains(each.owner())) {
                     InetSocketAddress remote = each.endpoints().remote();
                     found.put(
                             each.owner(),
-                            new Named(each.name(), remote.getAddress().getHostAddress(), remote.getPort()));
+                            new ConnectionInfo(each.name(), remote.getAddress().getHostAddress(), remote.getPort()));
                 }
             }
         }
@@ -122,7 +122,7 @@ public final class ConnectionRegistry {
         return events;
     }
 
-    Admission admission() {
+    AdmissionController admission() {
         return admission;
     }
 
@@ -300,11 +300,11 @@ public final class ConnectionRegistry {
         events.closed(connection);
     }
 
-    void channelOpened() {
+    public void channelOpened() {
         channelsOpened.incrementAndGet();
     }
 
-    void channelClosed(VhostName vhost, ChannelCounters counters) {
+    public void channelClosed(VhostName vhost, ChannelCounters counters) {
         counters.report();
         for (ChannelStatistics.Exchange each : counters.exchanges.snapshot()) {
             exchanges.add(

@@ -38,13 +38,13 @@ public record ConnectionStatistics(
         long sentBytes,
         long sentFrames,
         long sendPendingBytes,
-        Publishing publishing) {
+        PublishMemoryUsage publishing) {
     /**
      * @param memoryBytes what the connection holds of the memory for messages in transit
      * @param state why it holds or wants that memory
      */
-    public record Publishing(long memoryBytes, String state) {
-        public static Publishing of(ReadingGate reading, IncomingBodies bodies) {
+    public record PublishMemoryUsage(long memoryBytes, String state) {
+        public static PublishMemoryUsage of(ReadingGate reading, IncomingBodies bodies) {
             PublishWindow window = reading.window();
             String state;
             if (reading.isWaitingForMemory()) {
@@ -56,22 +56,22 @@ public record ConnectionStatistics(
             } else {
                 state = window.memoryBytes() > 0 ? "holding" : "idle";
             }
-            return new Publishing(window.memoryBytes(), state);
+            return new PublishMemoryUsage(window.memoryBytes(), state);
         }
     }
 
     /** The figures that the connection itself keeps. */
-    public record Figures(
+    public record ConnectionCounters(
             long connectedAtMillis,
             String state,
             int channels,
             long receivedBytes,
             long receivedFrames,
             long sentFrames,
-            Publishing publishing) {}
+            PublishMemoryUsage publishing) {}
 
     /** What the client has said and agreed when it connected. */
-    public record Agreed(
+    public record NegotiatedParameters(
             String mechanism,
             Map<String, @Nullable Object> clientProperties,
             int channelMax,
@@ -79,7 +79,11 @@ public record ConnectionStatistics(
             int heartbeatSeconds) {}
 
     public static ConnectionStatistics of(
-            Endpoints endpoints, @Nullable ConnectionContext context, Agreed agreed, Figures figures, SendBuffer out) {
+            Endpoints endpoints,
+            @Nullable ConnectionContext context,
+            NegotiatedParameters agreed,
+            ConnectionCounters figures,
+            SendBuffer out) {
         Map<String, @Nullable Object> client = agreed.clientProperties();
         return new ConnectionStatistics(
                 endpoints.name(),

@@ -1,14 +1,14 @@
 package io.leveret.node.clients;
 
 /** Counts what one channel has taken from one queue. Used on the connection's event loop. */
-final class DeliveryCounts {
-    long delivered;
-    long deliveredNoAck;
-    long got;
-    long gotNoAck;
-    long gotEmpty;
-    long acked;
-    long redelivered;
+public final class DeliveryCounts {
+    public long delivered;
+    public long deliveredNoAck;
+    public long got;
+    public long gotNoAck;
+    public long gotEmpty;
+    public long acked;
+    public long redelivered;
 
     void add(DeliveryCounts other) {
         delivered += other.delivered;

@@ -16,11 +16,11 @@ public record Endpoints(
         InetSocketAddress remote,
         InetSocketAddress local,
         @Nullable TlsSession tls,
-        ClientProtocol.Names protocol) {
+        ClientProtocol.DisplayNames protocol) {
     private static final AttributeKey<InetSocketAddress> CLIENT = AttributeKey.valueOf("proxied client");
     private static final AttributeKey<InetSocketAddress> PROXY = AttributeKey.valueOf("proxy's listener");
 
-    public static Endpoints of(Channel socket, ClientProtocol.Names protocol) {
+    public static Endpoints of(Channel socket, ClientProtocol.DisplayNames protocol) {
         return new Endpoints(
                 client(socket),
                 socket.hasAttr(PROXY) ? socket.attr(PROXY).get() : (InetSocketAddress) socket.localAddress(),

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Counts the publishes of one channel for each exchange. Used on the connection's event loop. A publish to the same
  * exchange as the one before needs no look-up.
  */
-final class ExchangeCounts {
+public final class ExchangeCounts {
     /** Publishes to further exchanges appear only in the counters of the channel. */
     private static final int EXCHANGES_MAX = 1024;
 
@@ -43,7 +43,7 @@ final class ExchangeCounts {
     }
 
     /** A publish has reached no queue. */
-    void unroutable(String exchange, boolean isReturned) {
+    public void unroutable(String exchange, boolean isReturned) {
         Count count = find(exchange);
         if (count != null) {
             count.returned += isReturned ? 1 : 0;
@@ -60,7 +60,7 @@ final class ExchangeCounts {
         return known;
     }
 
-    List<ChannelStatistics.Exchange> snapshot() {
+    public List<ChannelStatistics.Exchange> snapshot() {
         List<ChannelStatistics.Exchange> list = new ArrayList<>(counts.size());
         counts.values()
                 .forEach(each -> list.add(

@@ -22,7 +22,7 @@ final class Heartbeats {
      * @param sent frames sent so far
      * @param received a count that grows with everything received
      */
-    Due tick(long sent, long received, boolean isReading) {
+    TickAction tick(long sent, long received, boolean isReading) {
         boolean isSendDue = sent == lastSent;
         lastSent = isSendDue ? sent + 1 : sent; // the heartbeat itself must not postpone the next one
         isWholeInterval = !isWholeInterval;
@@ -30,14 +30,14 @@ final class Heartbeats {
             silentIntervals = received == lastReceived && isReading ? silentIntervals + 1 : 0;
             lastReceived = received;
             if (silentIntervals >= SILENT_INTERVALS_MAX) {
-                return Due.GIVE_UP;
+                return TickAction.GIVE_UP;
             }
         }
-        return isSendDue ? Due.SEND : Due.NOTHING;
+        return isSendDue ? TickAction.SEND : TickAction.NOTHING;
     }
 
     /** What to do at a tick. */
-    enum Due {
+    enum TickAction {
         NOTHING,
         SEND,
         GIVE_UP

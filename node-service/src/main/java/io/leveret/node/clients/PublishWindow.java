@@ -2,7 +2,7 @@ package io.leveret.node.clients;
 
 import io.leveret.node.broker.vhost.PublishMemory;
 import io.leveret.node.broker.vhost.PublishMemory.Charge;
-import io.leveret.node.broker.vhost.Routed;
+import io.leveret.node.broker.vhost.RoutedMessage;
 import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.function.BooleanSupplier;
@@ -20,7 +20,7 @@ public final class PublishWindow {
     public static final int MESSAGES_MAX = 8192;
 
     /** A message counts once for each of its queues. A larger publish is accepted alone. */
-    static final long BYTES_MAX = 16L << 20;
+    public static final long BYTES_MAX = 16L << 20;
 
     /**
      * All transactions of a connection may hold this much. A transaction that needs more fails: it cannot slow the
@@ -55,7 +55,7 @@ public final class PublishWindow {
         return executor;
     }
 
-    PublishMemory memory() {
+    public PublishMemory memory() {
         return memory;
     }
 
@@ -69,13 +69,13 @@ public final class PublishWindow {
         memory.close();
     }
 
-    /** @param isReserved see {@link PublishMemory#charge(int, Routed, boolean, boolean)} */
-    Charge add(Routed routed, boolean isReserved) {
+    /** @param isReserved see {@link PublishMemory#charge(int, RoutedMessage, boolean, boolean)} */
+    public Charge add(RoutedMessage routed, boolean isReserved) {
         isLastDestinationStalled = routed.isStalled();
         return add(memory.charge(routed.message().memoryBytes(), routed, isReserved, isLastDestinationStalled));
     }
 
-    Charge add(int bytes) {
+    public Charge add(int bytes) {
         return add(memory.charge(bytes));
     }
 
@@ -86,13 +86,13 @@ public final class PublishWindow {
     }
 
     /** One of several queues has responded to a publish. */
-    void removeCopy(Charge charge) {
+    public void removeCopy(Charge charge) {
         workBytes -= charge.messageBytes();
         charge.releaseCopy();
     }
 
     /** Takes a publish out of the window. It counts for the node until its charge is released. */
-    void remove(Charge charge) {
+    public void remove(Charge charge) {
         messages--;
         workBytes -= charge.workBytes();
     }
@@ -118,13 +118,13 @@ public final class PublishWindow {
         }
     }
 
-    boolean isFull() {
+    public boolean isFull() {
         return messages >= MESSAGES_MAX
                 || workBytes >= BYTES_MAX
                 || (messages > 0 && isThrottled(PublishMemory.STEP_BYTES));
     }
 
-    boolean isHalfEmpty() {
+    public boolean isHalfEmpty() {
         return messages == 0
                 || (messages <= MESSAGES_MAX / 2
                         && workBytes <= BYTES_MAX / 2
@@ -136,7 +136,7 @@ public final class PublishWindow {
                 || (isLastDestinationStalled && memory.isStalledLimitReached());
     }
 
-    int messages() {
+    public int messages() {
         return messages;
     }
 

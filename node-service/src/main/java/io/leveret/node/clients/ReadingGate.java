@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>an alarm blocks the connection;
  *   <li>a channel has too many commands waiting, until it has none;
  *   <li>a body waits for memory ({@link IncomingBodies});
- *   <li>the client leaves too much unread ({@link UnreadWatch}).
+ *   <li>the client leaves too much unread ({@link SlowClientMonitor}).
  * </ul>
  *
  * In the first two cases the connection is {@linkplain #isPaused paused}: it also leaves the rest of its last read undecoded.
@@ -53,7 +53,7 @@ public final class ReadingGate {
         return publishes;
     }
 
-    /** Begins a pause of {@link ReadPauses}, which is too short to count as a stop. @param timer ends it at the latest */
+    /** Begins a pause of {@link ReadCoalescer}, which is too short to count as a stop. @param timer ends it at the latest */
     void pause(Cancellable timer) {
         if (pause == null) {
             pause = timer;
@@ -71,7 +71,7 @@ public final class ReadingGate {
         }
     }
 
-    void published() {
+    public void published() {
         publishes++;
         if (!isWindowShut && window.isFull()) {
             isWindowShut = true;
@@ -79,7 +79,7 @@ public final class ReadingGate {
         }
     }
 
-    void answered() {
+    public void answered() {
         if (isWindowShut && window.isHalfEmpty()) {
             isWindowShut = false;
             scheduleResume();
@@ -88,27 +88,27 @@ public final class ReadingGate {
     }
 
     /** Registers a publish that waits for the window. The listener runs whenever the window opens, until it is removed. */
-    void addWindowListener(Runnable listener) {
+    public void addWindowListener(Runnable listener) {
         windowListeners.add(listener);
     }
 
-    void removeWindowListener(Runnable listener) {
+    public void removeWindowListener(Runnable listener) {
         if (windowListeners.remove(listener)) {
             scheduleResume();
         }
     }
 
-    boolean isWindowShut() {
+    public boolean isWindowShut() {
         return isWindowShut;
     }
 
     /** A publish starts to wait for memory for its copies. */
-    void onCopyWaitStarted() {
+    public void onCopyWaitStarted() {
         publishesAwaitingCopies++;
         update();
     }
 
-    void onCopyWaitEnded() {
+    public void onCopyWaitEnded() {
         publishesAwaitingCopies--;
         scheduleResume();
     }

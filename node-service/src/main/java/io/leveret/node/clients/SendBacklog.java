@@ -1,6 +1,6 @@
 package io.leveret.node.clients;
 
-import io.leveret.node.broker.queue.DeliveryMemory;
+import io.leveret.node.broker.queue.core.DeliveryMemory;
 import io.leveret.node.runtime.SerialExecutor;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
@@ -37,7 +37,7 @@ final class SendBacklog {
     private final Owner owner;
     private final SerialExecutor executor;
     private final SendSpool spool;
-    private final ArrayDeque<Spooled> spooled = new ArrayDeque<>(0);
+    private final ArrayDeque<SpooledFrames> spooled = new ArrayDeque<>(0);
     private final ArrayDeque<Item> inMemory = new ArrayDeque<>(0);
 
     /** The content of the first spooled entry, once it has been read. */
@@ -74,9 +74,9 @@ final class SendBacklog {
         int write(ByteBuf into, int offset);
     }
 
-    private sealed interface Item permits Encoded, LargeBody {}
+    private sealed interface Item permits EncodedFrames, LargeBody {}
 
-    private record Encoded(ByteBuf frames) implements Item {}
+    private record EncodedFrames(ByteBuf frames) implements Item {}
 
     private static final class LargeBody implements Item {
         private final int bytes;
@@ -91,13 +91,13 @@ final class SendBacklog {
         }
     }
 
-    private static final class Spooled {
+    private static final class SpooledFrames {
         private final SendSpool.Entry entry;
         private final int unreadBytes;
         /** The frames, if the file could not be written. */
         private @Nullable ByteBuf unwritten;
 
-        Spooled(SendSpool.Entry entry, int unreadBytes) {
+        SpooledFrames(SendSpool.Entry entry, int unreadBytes) {
             this.entry = entry;
             this.unreadBytes = unreadBytes;
         }
@@ -123,7 +123,7 @@ final class SendBacklog {
         if (isClosed) {
             frames.release();
         } else {
-            add(new Encoded(frames), frames.capacity(), frames.readableBytes());
+            add(new EncodedFrames(frames), frames.capacity(), frames.readableBytes());
         }
     }
 
@@ -159,7 +159,7 @@ final class SendBacklog {
             ByteBuf frames = owner.allocate(bufferBytes);
             encode(large, frames, bufferBytes / 2);
             return frames;
-        } else if (first instanceof Encoded encoded) {
+        } else if (first instanceof EncodedFrames encoded) {
             unreadBytes -= encoded.frames().readableBytes();
             removeFirst(encoded.frames().capacity());
             return encoded.frames();
@@ -189,7 +189,7 @@ final class SendBacklog {
         if (isLoading) {
             return null;
         }
-        Spooled first = spooled.element();
+        SpooledFrames first = spooled.element();
         ByteBuf frames = loaded == null ? first.unwritten : loaded;
         if (frames != null) {
             if (loaded == null) {
@@ -272,7 +272,7 @@ final class SendBacklog {
             while (!inMemory.isEmpty() && frames.readableBytes() < SPOOL_BUFFER_BYTES / 2) {
                 unread += moveFirst(frames);
             }
-            Spooled next = new Spooled(spool.newEntry(frames.readableBytes()), unread);
+            SpooledFrames next = new SpooledFrames(spool.newEntry(frames.readableBytes()), unread);
             spooled.add(next);
             int capacity = frames.capacity();
             pendingWrites++;
@@ -299,7 +299,7 @@ final class SendBacklog {
             large.unreadBytes -= moved;
             return moved;
         }
-        ByteBuf frames = ((Encoded) first).frames();
+        ByteBuf frames = ((EncodedFrames) first).frames();
         int bytes = frames.readableBytes();
         into.writeBytes(frames);
         removeFirst(frames.capacity());
@@ -314,7 +314,7 @@ final class SendBacklog {
     }
 
     /** Keeps the frames in memory, so a client that reads still gets them. */
-    private void onWriteFailed(Spooled failed, ByteBuf frames, Throwable failure) {
+    private void onWriteFailed(SpooledFrames failed, ByteBuf frames, Throwable failure) {
         pendingWrites--;
         if (!spooled.contains(failed) || (failed == spooled.peek() && loaded != null)) {
             spool.memory().addBacklog(-frames.capacity());
@@ -341,7 +341,7 @@ final class SendBacklog {
         isSpilling = false;
         boolean isLeading = spooled.isEmpty();
         for (Item each = inMemory.poll(); each != null; each = inMemory.poll()) {
-            if (!(each instanceof Encoded encoded)) {
+            if (!(each instanceof EncodedFrames encoded)) {
                 isLeading = false;
             } else if (isLeading) {
                 leading.accept(encoded.frames());
@@ -350,7 +350,7 @@ final class SendBacklog {
             }
         }
         if (!spooled.isEmpty()) {
-            for (Spooled each : spooled) {
+            for (SpooledFrames each : spooled) {
                 if (each.unwritten != null) {
                     each.unwritten.release();
                 }

@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Bound: {@link #isWritable} turns false when the buffer, or the bytes that the socket has not accepted, pass a
  * high-water mark; queues then deliver no more. Answers to the client's own requests are sent all the same, and {@link
- * UnreadWatch} stops the requests. While {@link DirectMemory} is scarce, the mark is much lower: thousands of clients
+ * SlowClientMonitor} stops the requests. While {@link DirectMemory} is scarce, the mark is much lower: thousands of clients
  * that do not read must leave memory for the others.
  */
-public final class SendBuffer implements UnreadWatch.Sending {
+public final class SendBuffer implements SlowClientMonitor.OutputCounters {
     /** Large enough for one system call to be cheap per message, small enough to stay in the cache. */
     private static final int BUFFER_BYTES_MAX = 256 << 10;
 
@@ -45,7 +45,7 @@ public final class SendBuffer implements UnreadWatch.Sending {
     private final SerialExecutor executor;
     private final Runnable whenWritable;
     private final Consumer<String> giveUp;
-    private final UnreadWatch unread;
+    private final SlowClientMonitor unread;
     private final ReadingGate reading;
     private final Runnable flush = this::flush;
     private final SendBacklog backlog;
@@ -109,7 +109,7 @@ public final class SendBuffer implements UnreadWatch.Sending {
         this.reading = reading;
         this.backlog = new SendBacklog(new BacklogOwner(), executor, spool);
         socket.config().setWriteBufferWaterMark(USUAL_MARKS);
-        this.unread = new UnreadWatch(
+        this.unread = new SlowClientMonitor(
                 this, executor, reading, () -> giveUp.accept("is not reading from its socket (send timeout)"));
     }
 
@@ -119,7 +119,7 @@ public final class SendBuffer implements UnreadWatch.Sending {
     }
 
     /** Whether queues may deliver more. Any thread; the answer may be outdated at once. */
-    boolean isWritable() {
+    public boolean isWritable() {
         return !isFull && !isWaiting && socket.isWritable();
     }
 

@@ -1,6 +1,6 @@
 package io.leveret.node.clients;
 
-import io.leveret.node.broker.queue.DeliveryMemory;
+import io.leveret.node.broker.queue.core.DeliveryMemory;
 import io.netty.buffer.ByteBuf;
 import java.io.EOFException;
 import java.io.FileInputStream;

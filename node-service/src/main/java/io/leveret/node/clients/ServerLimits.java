@@ -1,6 +1,6 @@
 package io.leveret.node.clients;
 
-import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.HeapBudget;
 
 /**
  * The limits of one node.
@@ -24,8 +24,8 @@ public record ServerLimits(
         return new ServerLimits(
                 -1,
                 -1,
-                (int) Math.max(1, Math.min(MESSAGE_BYTES_MOST, HeapShare.LARGEST_BODY.of(heapBytes))),
-                HeapShare.CLIENTS.of(heapBytes));
+                (int) Math.max(1, Math.min(MESSAGE_BYTES_MOST, HeapBudget.LARGEST_BODY.of(heapBytes))),
+                HeapBudget.CLIENTS.of(heapBytes));
     }
 
     public ServerLimits(long connectionsMax, long channelsMax, int messageBytesMax, long clientBytesMax) {

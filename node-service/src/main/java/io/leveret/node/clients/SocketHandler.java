@@ -2,10 +2,10 @@ package io.leveret.node.clients;
 
 import io.leveret.model.Causes;
 import io.leveret.node.runtime.Cancellable;
-import io.leveret.node.runtime.ContainedExecutor;
 import io.leveret.node.runtime.DirectMemory;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.FaultHandler;
+import io.leveret.node.runtime.IsolatingExecutor;
 import io.leveret.node.runtime.SerialExecutor;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -58,8 +58,8 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
             ctx.close(); // closed already
             return;
         }
-        ContainedExecutor contained =
-                new ContainedExecutor(loops.of(ctx.channel()), cause -> broken(ctx.channel(), cause));
+        IsolatingExecutor contained =
+                new IsolatingExecutor(loops.of(ctx.channel()), cause -> broken(ctx.channel(), cause));
         ctx.channel().attr(REPLAY).set(() -> readRest(ctx));
         connection = connections.apply(contained);
     }

@@ -19,7 +19,7 @@ public record TlsConfig(
         List<InetSocketAddress> addresses,
         Supplier<SSLContext> contexts,
         ClientCertificates clientCertificates,
-        LoginFrom loginFrom,
+        UserNameSource loginFrom,
         List<String> versions,
         Executor handshakes) {
 
@@ -31,7 +31,7 @@ public record TlsConfig(
     }
 
     /** The part of a client's certificate that is the user name in a login by EXTERNAL. */
-    public enum LoginFrom {
+    public enum UserNameSource {
         DISTINGUISHED_NAME,
         COMMON_NAME
     }

@@ -39,8 +39,8 @@ public record TlsSession(
      */
     public record Peer(String subject, String commonName, String issuer, String validity) {
         /** The user name in the certificate; empty when it has none. */
-        public String user(TlsConfig.LoginFrom loginFrom) {
-            return loginFrom == TlsConfig.LoginFrom.COMMON_NAME ? commonName : subject;
+        public String user(TlsConfig.UserNameSource loginFrom) {
+            return loginFrom == TlsConfig.UserNameSource.COMMON_NAME ? commonName : subject;
         }
     }
 

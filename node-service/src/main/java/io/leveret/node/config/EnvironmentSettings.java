@@ -4,7 +4,7 @@ import io.leveret.model.Causes;
 import io.leveret.model.Values;
 import io.leveret.node.bridge.shovel.ShovelDefinition;
 import io.leveret.node.bridge.shovel.ShovelFile;
-import io.leveret.node.runtime.OwnAddresses;
+import io.leveret.node.runtime.LocalAddresses;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -48,7 +48,7 @@ public record EnvironmentSettings(Map<String, String> environment) {
     /** As {@link #ownAddress}, but the name may have several addresses here. */
     String firstOwnAddress(String name, String fallback) {
         try {
-            return OwnAddresses.ofThisMachine().findFirst(text(name, fallback));
+            return LocalAddresses.ofThisMachine().findFirst(text(name, fallback));
         } catch (UnknownHostException e) {
             throw new ConfigException(name + ": " + e.getMessage());
         }
@@ -56,7 +56,7 @@ public record EnvironmentSettings(Map<String, String> environment) {
 
     private static String own(String name, String host) {
         try {
-            return OwnAddresses.ofThisMachine().find(host);
+            return LocalAddresses.ofThisMachine().find(host);
         } catch (UnknownHostException e) {
             throw new ConfigException(name + ": " + e.getMessage());
         }

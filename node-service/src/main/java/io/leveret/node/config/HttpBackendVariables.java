@@ -1,10 +1,10 @@
 package io.leveret.node.config;
 
 import io.leveret.model.Values;
-import io.leveret.node.auth.http.HttpBackend;
-import io.leveret.node.auth.http.HttpSettings;
-import io.leveret.node.auth.web.WebAddress;
 import io.leveret.node.broker.auth.BackendSettings;
+import io.leveret.node.broker.auth.http.HttpBackend;
+import io.leveret.node.broker.auth.http.HttpSettings;
+import io.leveret.node.broker.auth.httpclient.WebAddress;
 import io.leveret.node.tls.ClientTls;
 import java.time.Duration;
 import java.util.HashMap;

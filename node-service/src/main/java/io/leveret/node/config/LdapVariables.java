@@ -2,12 +2,12 @@ package io.leveret.node.config;
 
 import io.leveret.model.Causes;
 import io.leveret.model.Values;
-import io.leveret.node.auth.ldap.Identity;
-import io.leveret.node.auth.ldap.LdapSettings;
-import io.leveret.node.auth.ldap.LoginSettings;
-import io.leveret.node.auth.ldap.Queries;
-import io.leveret.node.auth.ldap.ServerSettings;
-import io.leveret.node.auth.ldap.Template;
+import io.leveret.node.broker.auth.ldap.Identity;
+import io.leveret.node.broker.auth.ldap.LdapSettings;
+import io.leveret.node.broker.auth.ldap.LoginSettings;
+import io.leveret.node.broker.auth.ldap.Queries;
+import io.leveret.node.broker.auth.ldap.ServerSettings;
+import io.leveret.node.broker.auth.ldap.Template;
 import io.leveret.node.tls.ClientTls;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.leveret.node.config;
 
 import io.leveret.model.Values;
-import io.leveret.node.prometheus.MetricsEndpoint;
+import io.leveret.node.metrics.prometheus.MetricsEndpoint;
 import io.leveret.node.tls.TlsFiles;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

@@ -6,10 +6,10 @@ import io.leveret.model.NodeRole;
 import io.leveret.model.Values;
 import io.leveret.node.bridge.shovel.ShovelDefinition;
 import io.leveret.node.broker.auth.ChainSettings;
-import io.leveret.node.prometheus.MetricsEndpoint;
-import io.leveret.node.runtime.HeapShare;
-import io.leveret.node.runtime.ShownSettings;
-import io.leveret.node.standby.StandbySettings;
+import io.leveret.node.metrics.prometheus.MetricsEndpoint;
+import io.leveret.node.runtime.HeapBudget;
+import io.leveret.node.runtime.SettingsRedactor;
+import io.leveret.node.sharedstorage.StandbySettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -61,7 +61,7 @@ public record NodeConfig(
         NodeLimits limits,
         ChainSettings auth,
         List<ShovelDefinition> shovels,
-        FirstStart firstStart,
+        BootstrapSettings firstStart,
         @Nullable TlsSettings tls,
         @Nullable StandbySettings standby,
         Map<String, String> shown) {
@@ -118,13 +118,13 @@ public record NodeConfig(
                 settings.seconds("LEVERET_PAUSE_AFTER_SECONDS", (int) netTickTime.toSeconds()),
                 electionTimeout,
                 settings.seconds("LEVERET_CONSUMER_TIMEOUT_SECONDS", 1_800, 0, CONSUMER_TIMEOUT_SECONDS_MAX),
-                NodeLimits.of(environment, HeapShare.heapBytes()),
+                NodeLimits.of(environment, HeapBudget.heapBytes()),
                 AuthSettings.read(settings),
                 settings.shovels(),
-                FirstStart.read(settings, name.value()),
+                BootstrapSettings.read(settings, name.value()),
                 TlsSettings.read(settings),
                 standby(settings, members.get(0), isAlone),
-                ShownSettings.variables(environment));
+                SettingsRedactor.variables(environment));
     }
 
     public boolean isTlsRequired() {

@@ -4,9 +4,9 @@ import io.leveret.model.ByteSize;
 import io.leveret.model.Values;
 import io.leveret.node.clients.ConsumerLimits;
 import io.leveret.node.clients.ServerLimits;
+import io.leveret.node.runtime.DiskSpaceMonitor;
 import io.leveret.node.runtime.EventLoops;
-import io.leveret.node.runtime.MemoryWatch;
-import io.leveret.node.runtime.ResourceWatch;
+import io.leveret.node.runtime.MemoryMonitor;
 import java.time.Duration;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -88,7 +88,7 @@ public record NodeLimits(
     }
 
     /** Applies the thresholds that are set. The others keep their defaults. */
-    public void applyTo(MemoryWatch memory, ResourceWatch disk) {
+    public void applyTo(MemoryMonitor memory, DiskSpaceMonitor disk) {
         long machineBytes = totalMemoryBytes > 0 ? totalMemoryBytes : memory.physicalBytes();
         if (memoryHighWatermark != null) {
             memory.setLimitBytes(watermark(MEMORY, memoryHighWatermark, machineBytes, 1));

@@ -10,8 +10,8 @@ import io.leveret.node.clients.TlsConfig;
 import io.leveret.node.stomp.Framing;
 import io.leveret.node.stomp.StompConfig;
 import io.leveret.node.stomp.WebSocketConfig;
+import io.leveret.node.tls.TlsFileWatcher;
 import io.leveret.node.tls.TlsFiles;
-import io.leveret.node.tls.WatchedBundles;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashSet;
@@ -81,7 +81,7 @@ public record StompSettings(
 
     private static void load(@Nullable TlsSettings tls) {
         if (tls != null) {
-            WatchedBundles.check(tls.files());
+            TlsFileWatcher.check(tls.files());
         }
     }
 
@@ -189,7 +189,7 @@ public record StompSettings(
                         settings.given("LEVERET_WEB_STOMP_TLS_PASSWORD"),
                         isVerified ? MetricsSettings.file(settings, "LEVERET_WEB_STOMP_TLS_CA", WEB_VERIFY) : null),
                 TlsSettings.clientCertificates(isVerified, settings.flag("LEVERET_WEB_STOMP_TLS_FAIL_IF_NO_PEER_CERT")),
-                TlsConfig.LoginFrom.DISTINGUISHED_NAME,
+                TlsConfig.UserNameSource.DISTINGUISHED_NAME,
                 TlsSettings.versions(settings, "LEVERET_WEB_STOMP_TLS_VERSIONS"),
                 false,
                 false);

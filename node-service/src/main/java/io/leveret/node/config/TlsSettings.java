@@ -5,7 +5,7 @@ import io.leveret.model.Values;
 import io.leveret.model.control.PlainNodeException;
 import io.leveret.node.clients.TlsConfig;
 import io.leveret.node.clients.TlsConfig.ClientCertificates;
-import io.leveret.node.clients.TlsConfig.LoginFrom;
+import io.leveret.node.clients.TlsConfig.UserNameSource;
 import io.leveret.node.tls.TlsFiles;
 import io.leveret.node.tls.TlsMaterial;
 import io.leveret.node.tls.TlsProtocols;
@@ -27,7 +27,7 @@ public record TlsSettings(
         List<InetSocketAddress> listeners,
         TlsFiles files,
         ClientCertificates clientCertificates,
-        LoginFrom loginFrom,
+        UserNameSource loginFrom,
         List<String> versions,
         boolean isForCluster,
         boolean isRequired) {
@@ -131,8 +131,8 @@ public record TlsSettings(
                         new ConfigException(name + ": " + Values.invalid("TLS version", word, "TLSv1.3 or TLSv1.2")));
     }
 
-    private static LoginFrom loginFrom(String word) {
-        for (LoginFrom each : LoginFrom.values()) {
+    private static UserNameSource loginFrom(String word) {
+        for (UserNameSource each : UserNameSource.values()) {
             if (each.name().toLowerCase(Locale.ROOT).equals(word)) {
                 return each;
             }

@@ -3,15 +3,15 @@ package io.leveret.node.control;
 import io.leveret.model.NodeName;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.safety.ReadinessRule;
-import io.leveret.node.control.http.PeerControl;
-import io.leveret.node.control.scope.ControlScope;
-import io.leveret.node.control.scope.NodeControl;
+import io.leveret.node.control.http.PeerControlClient;
+import io.leveret.node.control.spi.ControlContext;
+import io.leveret.node.control.spi.NodeControl;
 import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.control.view.ConnectivityReader;
 import io.leveret.node.metrics.LinkReport;
 import io.leveret.node.metrics.NodeReport;
-import io.leveret.node.runtime.Containment;
 import io.leveret.node.runtime.FaultHandler;
+import io.leveret.node.runtime.FaultIsolation;
 import io.leveret.node.runtime.Worker;
 import java.time.Duration;
 import java.util.List;
@@ -27,12 +27,12 @@ public final class ReadinessMonitor implements AutoCloseable {
     private static final long POLL_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final NodeControl node;
-    private final PeerControl peers;
+    private final PeerControlClient peers;
     private final ReadinessRule rule = new ReadinessRule();
     private final Worker worker;
     private volatile boolean hasBetterAlternative;
 
-    public ReadinessMonitor(NodeControl node, PeerControl peers, FaultHandler faults) {
+    public ReadinessMonitor(NodeControl node, PeerControlClient peers, FaultHandler faults) {
         this.node = node;
         this.peers = peers;
         this.worker = Worker.start("readiness", this::poll, faults);
@@ -40,16 +40,16 @@ public final class ReadinessMonitor implements AutoCloseable {
 
     /** Never blocks. */
     public boolean isReady() {
-        ControlScope scope = node.scope();
+        ControlContext scope = node.scope();
         return scope != null && scope.peerLinks().reachesMajority() && !hasBetterAlternative;
     }
 
     private long poll() {
-        ControlScope scope = node.scope();
+        ControlContext scope = node.scope();
         if (scope == null || scope.peerLinks().broken().isEmpty()) {
             rule.reset();
         } else if (hasBetterAlternative || scope.peerLinks().areClientsAffected()) {
-            Throwable failure = Containment.faultOf(() -> compareWithPeers(scope));
+            Throwable failure = FaultIsolation.faultOf(() -> compareWithPeers(scope));
             if (failure != null) {
                 LOG.debug("cannot read the links of the other nodes", failure);
                 rule.reset();
@@ -69,7 +69,7 @@ public final class ReadinessMonitor implements AutoCloseable {
         return POLL_NANOS;
     }
 
-    private void compareWithPeers(ControlScope scope) {
+    private void compareWithPeers(ControlContext scope) {
         ClusterImage image = scope.store().cluster();
         ConnectivityReader reader = new ConnectivityReader(new ClusterView(scope, peers), image);
         List<NodeReport> reports = reader.reports();

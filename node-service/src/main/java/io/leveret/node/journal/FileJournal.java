@@ -1,7 +1,7 @@
 package io.leveret.node.journal;
 
 import io.leveret.model.Causes;
-import io.leveret.node.runtime.DiskDeadline;
+import io.leveret.node.runtime.DiskStallDetector;
 import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Worker;
@@ -102,7 +102,7 @@ public final class FileJournal implements Journal {
 
     /** Opens a journal as above. @param deadline hears of each operation on the disk */
     public static FileJournal open(
-            Path folder, JournalSettings settings, NodeClock clock, FaultHandler faults, DiskDeadline deadline)
+            Path folder, JournalSettings settings, NodeClock clock, FaultHandler faults, DiskStallDetector deadline)
             throws IOException {
         return open(new TimedStorage(new DiskStorage(folder, OPEN_FILES_MAX), deadline), settings, clock, faults);
     }
@@ -116,7 +116,7 @@ public final class FileJournal implements Journal {
             JournalSettings settings,
             NodeClock clock,
             FaultHandler faults,
-            DiskDeadline deadline,
+            DiskStallDetector deadline,
             WriteLease lease)
             throws IOException {
         FileStorage files = new TimedStorage(new DiskStorage(folder, OPEN_FILES_MAX), deadline);
@@ -232,7 +232,7 @@ public final class FileJournal implements Journal {
     }
 
     private long retryOrFail(String what, IOException e) {
-        if (!DiskFull.is(e)) {
+        if (!DiskFullErrors.is(e)) {
             return fail(what + " failed", e);
         }
         if (!isDiskFull) {
@@ -272,7 +272,7 @@ public final class FileJournal implements Journal {
         } catch (FsyncFailedException e) {
             return fail(e.getMessage(), e);
         } catch (IOException e) {
-            if (!DiskFull.is(e)) {
+            if (!DiskFullErrors.is(e)) {
                 return fail("compaction failed", e);
             }
             if (!isBackgroundShort) {
@@ -318,7 +318,7 @@ public final class FileJournal implements Journal {
     // ---- the port
 
     @Override
-    public void setReleaseOwner(ReleaseOwner owner) {
+    public void setReleaseOwner(ReclaimHandler owner) {
         background.setOwner(owner);
         ring(backgroundThread, true);
     }

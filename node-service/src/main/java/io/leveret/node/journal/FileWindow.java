@@ -1,6 +1,6 @@
 package io.leveret.node.journal;
 
-import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.HeapBudget;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +18,7 @@ final class FileWindow {
 
     private static final Logger LOG = LoggerFactory.getLogger(FileWindow.class);
 
-    private long unremarkableBytes = 2 * HeapShare.LARGEST_BODY.bytes();
+    private long unremarkableBytes = 2 * HeapBudget.LARGEST_BODY.bytes();
     private final ByteBuffer usual = ByteBuffer.allocateDirect(BYTES);
     /** On the heap while it has a record that is larger than {@link #usual}. */
     private ByteBuffer buffer = usual;
@@ -197,8 +197,8 @@ final class FileWindow {
                     "the journal has a message of {} MiB, which may not fit into the heap of {} MiB. If the node exits"
                             + " with an OutOfMemoryError, start it with -Xmx{}m in LEVERET_JAVA_OPTS",
                     bytes >> 20,
-                    HeapShare.heapBytes() >> 20,
-                    ((bytes >> 20) + 1) * (HeapShare.heapBytes() / HeapShare.LARGEST_BODY.bytes()));
+                    HeapBudget.heapBytes() >> 20,
+                    ((bytes >> 20) + 1) * (HeapBudget.heapBytes() / HeapBudget.LARGEST_BODY.bytes()));
         }
     }
 

@@ -43,7 +43,7 @@ public interface Journal extends AutoCloseable {
      * Sets the owner that answers when storage is released. Called once, before the first append. The owner is set here
      * because it needs the journal itself.
      */
-    void setReleaseOwner(ReleaseOwner owner);
+    void setReleaseOwner(ReclaimHandler owner);
 
     /**
      * Copies a record into the current group and returns its position. The record becomes durable soon after
@@ -93,8 +93,8 @@ public interface Journal extends AutoCloseable {
 
     /**
      * Shows one stream to the visitor as {@link #recover} does, for an owner that has lost its state. Until the stage
-     * completes, the owner appends nothing to this stream, does not answer {@link ReleaseOwner#release}, and answers
-     * {@link ReleaseOwner#moved} at once: it gets the new positions anyway.
+     * completes, the owner appends nothing to this stream, does not answer {@link ReclaimHandler#release}, and answers
+     * {@link ReclaimHandler#moved} at once: it gets the new positions anyway.
      *
      * @return fails when the visitor fails or the disk cannot be read
      */

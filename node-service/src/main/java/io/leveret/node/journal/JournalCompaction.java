@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * The work of the background thread, in small steps: it releases log files above the limit, rewrites sparse segments,
  * and keeps a preallocated log file ready. Its copying is throttled, unless the log is far above its limit.
  */
-final class JournalCompaction implements ReleaseJob.Context {
+final class JournalCompaction implements ReclaimJob.Context {
     private static final Logger LOG = LoggerFactory.getLogger(JournalCompaction.class);
     private static final int SPARES_MAX = 2;
     private static final int ZEROS_BYTES = 1 << 20;
@@ -52,10 +52,10 @@ final class JournalCompaction implements ReleaseJob.Context {
     private final FileWindow window = new FileWindow();
     private final Map<Long, Long> drops = new HashMap<>();
     /** Streams that their owners read back. Bound: one for each owner. */
-    private final ConcurrentLinkedQueue<ReadBack> readBacks = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<StreamReplayTask> readBacks = new ConcurrentLinkedQueue<>();
 
-    private volatile @Nullable ReleaseOwner owner;
-    private @Nullable ReleaseJob job;
+    private volatile @Nullable ReclaimHandler owner;
+    private @Nullable ReclaimJob job;
     private long jobSince;
     private boolean isBatchClosed;
     private boolean isSegmentsTurn;
@@ -128,7 +128,7 @@ final class JournalCompaction implements ReleaseJob.Context {
         }
     }
 
-    void setOwner(ReleaseOwner releaseOwner) {
+    void setOwner(ReclaimHandler releaseOwner) {
         owner = releaseOwner;
     }
 
@@ -140,8 +140,8 @@ final class JournalCompaction implements ReleaseJob.Context {
         window.dropLargeRecord();
         takeDrops();
         isOverfull = log.completeFiles() > OVERFULL * settings.logFilesMax();
-        ReleaseJob running = job;
-        ReadBack asked = running == null || running.isBeforeCommit() ? readBacks.peek() : null;
+        ReclaimJob running = job;
+        StreamReplayTask asked = running == null || running.isBeforeCommit() ? readBacks.peek() : null;
         if (asked != null) {
             return readBack(asked);
         }
@@ -167,7 +167,7 @@ final class JournalCompaction implements ReleaseJob.Context {
         }
     }
 
-    private long readBack(ReadBack asked) {
+    private long readBack(StreamReplayTask asked) {
         if (log.durable() < asked.end()) {
             callbacks.commit();
             return SYNC_WAIT_NANOS;
@@ -189,25 +189,25 @@ final class JournalCompaction implements ReleaseJob.Context {
         }
     }
 
-    private @Nullable ReleaseJob choose() {
-        ReleaseOwner asked = owner;
+    private @Nullable ReclaimJob choose() {
+        ReclaimHandler asked = owner;
         if (asked == null) {
             return null;
         }
         if (!manifest.outdated().isEmpty()) {
             LogFile anyFile = log.files().firstEntry().getValue().file;
-            return ReleaseJob.ofCheckpoints(anyFile, asked, this, segments, manifest, window);
+            return ReclaimJob.ofCheckpoints(anyFile, asked, this, segments, manifest, window);
         }
         // Logs and segments alternate. Otherwise a log that is always above its limit would keep sparse segments for
         // ever.
         Segment sparse = segments.sparsest();
         if (sparse != null && (isSegmentsTurn || !isLogDue())) {
             isSegmentsTurn = false;
-            return ReleaseJob.of(sparse, asked, this, segments, manifest, window);
+            return ReclaimJob.of(sparse, asked, this, segments, manifest, window);
         }
         isSegmentsTurn = true;
         return isLogDue()
-                ? ReleaseJob.of(log.files().firstEntry().getValue(), asked, this, segments, manifest, window)
+                ? ReclaimJob.of(log.files().firstEntry().getValue(), asked, this, segments, manifest, window)
                 : null;
     }
 
@@ -218,7 +218,7 @@ final class JournalCompaction implements ReleaseJob.Context {
                 && (log.completeFiles() > settings.logFilesMax() || oldest.getKey() <= damagedThrough);
     }
 
-    private long ask(ReleaseJob running) throws IOException, FsyncFailedException {
+    private long ask(ReclaimJob running) throws IOException, FsyncFailedException {
         long before = running.copiedBytes();
         long bytes = running.ask();
         copiedBytes = copiedBytes + running.copiedBytes() - before;
@@ -230,7 +230,7 @@ final class JournalCompaction implements ReleaseJob.Context {
         return isHurried ? 0 : bytes * TimeUnit.SECONDS.toNanos(1) / settings.copyBytesPerSecond();
     }
 
-    private long waitForOwners(ReleaseJob running) {
+    private long waitForOwners(ReclaimJob running) {
         long waited = clock.nanoTime() - jobSince;
         if (waited > 2 * LOOK_AGAIN_NANOS) {
             LOG.warn(
@@ -241,7 +241,7 @@ final class JournalCompaction implements ReleaseJob.Context {
         return LOOK_AGAIN_NANOS;
     }
 
-    private long sync(ReleaseJob running) throws IOException, FsyncFailedException {
+    private long sync(ReclaimJob running) throws IOException, FsyncFailedException {
         if (!running.isLogDurable()) {
             callbacks.commit();
             return SYNC_WAIT_NANOS;
@@ -265,12 +265,12 @@ final class JournalCompaction implements ReleaseJob.Context {
         return 0;
     }
 
-    private long move(ReleaseJob running) {
+    private long move(ReclaimJob running) {
         if (!running.move()) {
             return waitForOwners(running);
         }
         isFenced = false;
-        running.enter(ReleaseJob.Phase.FENCE);
+        running.enter(ReclaimJob.Phase.FENCE);
         callbacks.fence(() -> {
             isFenced = true;
             callbacks.ringBackground();
@@ -278,13 +278,13 @@ final class JournalCompaction implements ReleaseJob.Context {
         return isFenced ? 0 : LOOK_AGAIN_NANOS;
     }
 
-    private long finish(ReleaseJob running) throws IOException, FsyncFailedException {
+    private long finish(ReclaimJob running) throws IOException, FsyncFailedException {
         WalFile file = running.walFile;
         if (file != null) {
             log.files().remove(file.sequence);
             drops.values().removeIf(position -> Positions.file(position) <= file.sequence);
             if (file.isDamaged) {
-                DamagedFiles.keep(storage, file.file);
+                CorruptFiles.keep(storage, file.file);
             } else if (file.sequence >= reusableFrom
                     && log.spares().size() < SPARES_MAX
                     && file.file.size() >= settings.logFileBytes()
@@ -349,7 +349,7 @@ final class JournalCompaction implements ReleaseJob.Context {
     // ---- for any thread
 
     CompletionStage<Void> readBack(long stream, RecoveryVisitor visitor) {
-        ReadBack asked = new ReadBack(stream, buffer.end(), visitor);
+        StreamReplayTask asked = new StreamReplayTask(stream, buffer.end(), visitor);
         readBacks.add(asked);
         callbacks.ringBackground();
         return asked.done();

@@ -18,7 +18,7 @@ final class JournalReader {
 
     /** Finds the file of a position. */
     @FunctionalInterface
-    interface Files {
+    interface FileLocator {
         @Nullable
         LogFile find(long position);
     }
@@ -30,14 +30,14 @@ final class JournalReader {
             @Nullable Runnable fence) {}
 
     private final AppendBuffer buffer;
-    private final Files files;
+    private final FileLocator files;
     private final FileWindow window = new FileWindow();
     private final ConcurrentLinkedQueue<Job> jobs = new ConcurrentLinkedQueue<>();
     private final LongAdder records = new LongAdder();
     private final LongAdder nanos = new LongAdder();
     private final NodeClock clock;
 
-    JournalReader(AppendBuffer buffer, Files files, NodeClock clock) {
+    JournalReader(AppendBuffer buffer, FileLocator files, NodeClock clock) {
         this.clock = clock;
         this.buffer = buffer;
         this.files = files;

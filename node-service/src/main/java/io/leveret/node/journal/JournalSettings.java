@@ -1,6 +1,6 @@
 package io.leveret.node.journal;
 
-import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.HeapBudget;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -80,7 +80,7 @@ public record JournalSettings(
      * @param diskBytes the size of the disk
      * @param heapBytes the size of the heap, where large records wait to be written */
     public static JournalSettings standard(long diskBytes, long heapBytes) {
-        int buffer = (int) HeapShare.JOURNAL.of(heapBytes);
+        int buffer = (int) HeapBudget.JOURNAL.of(heapBytes);
         int logFile = 64 * MIB;
         long files = Math.max(1, Math.min(LOG_FILES_MAX, diskBytes / DISK_PART / logFile));
         return new JournalSettings(

@@ -25,7 +25,7 @@ final class LogRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
 
     /** A file of the log, and the end of its records as far as it is known. */
-    private static final class Part {
+    private static final class ScannedFile {
         final long sequence;
         final LogFile file;
         /** The position of offset 0. */
@@ -39,7 +39,7 @@ final class LogRecovery {
         /** The end of the last stretch whose records cannot be told by their headers; 0 for none. */
         int unknownBelow;
 
-        Part(long sequence, LogFile file, @Nullable LogFileHeader header) throws IOException {
+        ScannedFile(long sequence, LogFile file, @Nullable LogFileHeader header) throws IOException {
             this.sequence = sequence;
             this.file = file;
             this.header = header;
@@ -60,7 +60,7 @@ final class LogRecovery {
     private long cutBytes;
     private long damagedThrough;
     private boolean isCut;
-    private List<Part> chain = List.of();
+    private List<ScannedFile> chain = List.of();
     private boolean isBeginningMissing;
 
     LogRecovery(FileStorage storage, RecoveryStreams streams) {
@@ -74,7 +74,7 @@ final class LogRecovery {
      * @param released files up to this sequence are no longer needed
      */
     void find(long released) throws IOException {
-        TreeMap<Long, Part> parts = new TreeMap<>(Collections.reverseOrder());
+        TreeMap<Long, ScannedFile> parts = new TreeMap<>(Collections.reverseOrder());
         for (String name : storage.list()) {
             long sequence = sequence(name);
             sequenceMax = Math.max(sequenceMax, sequence);
@@ -83,7 +83,7 @@ final class LogRecovery {
             }
             LogFile file = storage.open(name);
             if (name.equals(WalFile.name(sequence)) && sequence > released) {
-                parts.put(sequence, new Part(sequence, file, LogFileHeader.read(file, LogFileHeader.LOG)));
+                parts.put(sequence, new ScannedFile(sequence, file, LogFileHeader.read(file, LogFileHeader.LOG)));
             } else {
                 unused.add(file);
             }
@@ -100,7 +100,7 @@ final class LogRecovery {
 
     /** Passes the records on. */
     void read() throws IOException {
-        for (Part part : chain) {
+        for (ScannedFile part : chain) {
             if (isCut) {
                 unused.add(part.file);
             } else {
@@ -116,11 +116,11 @@ final class LogRecovery {
     }
 
     /** The files that form the log, oldest first. */
-    private List<Part> chain(Map<Long, Part> newestFirst, long released) throws IOException {
-        List<Part> files = new ArrayList<>();
+    private List<ScannedFile> chain(Map<Long, ScannedFile> newestFirst, long released) throws IOException {
+        List<ScannedFile> files = new ArrayList<>();
         long bound = Long.MAX_VALUE;
         long expected = 0;
-        for (Part part : newestFirst.values()) {
+        for (ScannedFile part : newestFirst.values()) {
             boolean isBelow = part.sequence <= Positions.file(bound);
             LogFileHeader header = part.header;
             boolean isSound = header != null && header.number() == part.sequence;
@@ -157,13 +157,13 @@ final class LogRecovery {
         return files;
     }
 
-    private boolean hasRecords(Part part) throws IOException {
+    private boolean hasRecords(ScannedFile part) throws IOException {
         return window.next(part.file, part.base, 0, part.sizeMax) >= 0;
     }
 
     private void findDurable() throws IOException {
         for (int i = chain.size() - 1; i >= 0 && durable == 0; i--) {
-            Part part = chain.get(i);
+            ScannedFile part = chain.get(i);
             long at = 0;
             while (at >= 0) {
                 at = window.findMark(part.file, part.base, at, Math.min(part.end, part.sizeMax));
@@ -179,7 +179,7 @@ final class LogRecovery {
         }
     }
 
-    private void read(Part part) throws IOException {
+    private void read(ScannedFile part) throws IOException {
         StreamTable table = new StreamTable();
         int offset = LogFileHeader.BYTES;
         while (offset < part.end) {
@@ -228,7 +228,7 @@ final class LogRecovery {
         }
     }
 
-    private void cut(Part part, int offset) throws IOException {
+    private void cut(ScannedFile part, int offset) throws IOException {
         isCut = true;
         long at = window.findMark(part.file, part.base, offset, Math.min(part.end, part.sizeMax));
         cutBytes = at < 0 ? 0 : at - offset;
@@ -238,7 +238,7 @@ final class LogRecovery {
      * Passes over an unreadable record. Returns the offset of the next one, or -1 when the file had no more: the header
      * of the next file, which would tell, is damaged.
      */
-    private int skip(Part part, int offset, StreamTable table) throws IOException {
+    private int skip(ScannedFile part, int offset, StreamTable table) throws IOException {
         boolean isLast = Positions.file(durable) == part.sequence;
         // Behind the durable position an unreadable record is the torn tail, and nothing behind that counts.
         int limit = isLast ? Math.min(part.sizeMax, Positions.offset(durable)) : Math.min(part.end, part.sizeMax);
@@ -264,7 +264,7 @@ final class LogRecovery {
     }
 
     /** Only the payload of this record is damaged. */
-    private void lose(Part part, long position, StreamTable table) {
+    private void lose(ScannedFile part, long position, StreamTable table) {
         long stream = window.stream();
         if (window.type() == RecordFraming.DROP) {
             table.add(stream, Journal.NOWHERE);
@@ -281,7 +281,7 @@ final class LogRecovery {
     }
 
     /** Finds the streams with fewer records than the footer says. */
-    private void findHurt(Part part, StreamTable table) throws IOException {
+    private void findHurt(ScannedFile part, StreamTable table) throws IOException {
         String why = "records in " + part.file.name() + " are unreadable";
         Map<Long, Integer> expected =
                 part.isEndKnown ? LogFooter.read(window, part.file, Positions.inLog(part.sequence, part.end)) : null;

@@ -36,7 +36,7 @@ final class Manifest {
 
     private final FileStorage storage;
     private final FileWindow window;
-    private final CheckpointPieces pieces = new CheckpointPieces();
+    private final CheckpointAppender pieces = new CheckpointAppender();
     private final Map<Long, Checkpoint> checkpoints = new HashMap<>();
     /** The positions at which streams were dropped, as long as the log files with these positions are not released. */
     private final Map<Long, Long> drops = new HashMap<>();
@@ -236,7 +236,7 @@ final class Manifest {
         window.reset();
         for (Map.Entry<Long, Checkpoint> each : checkpoints.entrySet()) {
             long stream = each.getKey();
-            StoredState state = state(old, stream, each.getValue());
+            ManifestCheckpointReader state = state(old, stream, each.getValue());
             if (state.isIntact()) {
                 placed.put(stream, copy(target, stream, each.getValue(), state));
             } else {
@@ -263,13 +263,13 @@ final class Manifest {
         placed.forEach(this::replace);
         outdated.addAll(damaged);
         if (isDamaged || !damaged.isEmpty()) {
-            DamagedFiles.keep(storage, old);
+            CorruptFiles.keep(storage, old);
         } else {
             old.delete();
         }
     }
 
-    private Checkpoint copy(FileAppender target, long stream, Checkpoint entry, StoredState state)
+    private Checkpoint copy(FileAppender target, long stream, Checkpoint entry, ManifestCheckpointReader state)
             throws IOException, FsyncFailedException {
         return pieces.write(target, stream, entry.through(), entry.since(), sink -> {
             while (state.remaining() > 0) {
@@ -278,8 +278,8 @@ final class Manifest {
         });
     }
 
-    private StoredState state(LogFile file, long stream, Checkpoint entry) {
-        return new StoredState(window, file, base(number), stream, entry);
+    private ManifestCheckpointReader state(LogFile file, long stream, Checkpoint entry) {
+        return new ManifestCheckpointReader(window, file, base(number), stream, entry);
     }
 
     private static long base(long number) {
@@ -366,7 +366,7 @@ final class Manifest {
     }
 
     private void show(LogFile file, long stream, Checkpoint entry, RecoveryStreams streams) throws IOException {
-        StoredState state = state(file, stream, entry);
+        ManifestCheckpointReader state = state(file, stream, entry);
         // An owner cannot take back half a state, so everything is read before the owner sees any of it.
         if (state.isIntact()) {
             streams.checkpoint(stream, entry.through(), entry.since(), state);

@@ -1,6 +1,6 @@
 package io.leveret.node.journal;
 
-import io.leveret.node.runtime.DiskDeadline;
+import io.leveret.node.runtime.DiskStallDetector;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -8,9 +8,9 @@ import java.util.List;
 /** Files whose operations have a deadline. Nothing else changes: an operation still waits until the disk answers. */
 final class TimedStorage implements FileStorage {
     private final FileStorage storage;
-    private final DiskDeadline deadline;
+    private final DiskStallDetector deadline;
 
-    TimedStorage(FileStorage storage, DiskDeadline deadline) {
+    TimedStorage(FileStorage storage, DiskStallDetector deadline) {
         this.storage = storage;
         this.deadline = deadline;
     }
@@ -26,7 +26,7 @@ final class TimedStorage implements FileStorage {
     }
 
     private <T, E extends Exception> T timed(String what, String file, Call<T, E> call) throws E {
-        DiskDeadline.Operation operation = deadline.begin(what, file);
+        DiskStallDetector.Operation operation = deadline.begin(what, file);
         try {
             return call.run();
         } finally {
@@ -46,7 +46,7 @@ final class TimedStorage implements FileStorage {
 
     @Override
     public void syncFolder() throws FsyncFailedException {
-        DiskDeadline.Operation operation = deadline.begin("fsync", "the journal directory");
+        DiskStallDetector.Operation operation = deadline.begin("fsync", "the journal directory");
         try {
             storage.syncFolder();
         } finally {
@@ -67,7 +67,7 @@ final class TimedStorage implements FileStorage {
         }
 
         private void act(String what, Action action) throws IOException {
-            DiskDeadline.Operation operation = deadline.begin(what, file.name());
+            DiskStallDetector.Operation operation = deadline.begin(what, file.name());
             try {
                 action.run();
             } finally {

@@ -58,7 +58,7 @@ public final class NodeLog {
     public static void configure(String level, String file) {
         LoggerContext context = root().getLoggerContext();
         context.reset();
-        context.addTurboFilter(new RoutineFailures());
+        context.addTurboFilter(new ExpectedExceptionFilter());
         // Tomcat logs with the classes of the JDK.
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();

@@ -27,7 +27,7 @@ final class RotatedFile extends RollingFileAppender<ILoggingEvent> {
         file.setContext(encoder.getContext());
         file.setEncoder(encoder);
         file.setFile(path.toString());
-        file.setRollingPolicy(new Numbering(path.toString()));
+        file.setRollingPolicy(new NumberedRollingPolicy(path.toString()));
         SizeBasedTriggeringPolicy<ILoggingEvent> full = new SizeBasedTriggeringPolicy<>();
         full.setContext(encoder.getContext());
         full.setMaxFileSize(new FileSize(BYTES_MAX));
@@ -42,10 +42,10 @@ final class RotatedFile extends RollingFileAppender<ILoggingEvent> {
     }
 
     /** The policies of Logback take the path as a pattern, in which a percent sign would lead to another folder. */
-    private static final class Numbering extends RollingPolicyBase {
+    private static final class NumberedRollingPolicy extends RollingPolicyBase {
         private final String path;
 
-        Numbering(String path) {
+        NumberedRollingPolicy(String path) {
             this.path = path;
         }
 

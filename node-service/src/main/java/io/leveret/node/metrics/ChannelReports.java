@@ -136,7 +136,7 @@ final class ChannelReports {
         return new QueueTraffic(incoming, deliveries);
     }
 
-    private ChannelView.Publishing incoming(ChannelStatistics channel, ChannelStatistics.Copies copies) {
+    private ChannelView.Publishing incoming(ChannelStatistics channel, ChannelStatistics.QueuePublishes copies) {
         Map<Counter, Count> counts = new EnumMap<>(Counter.class);
         String id = channel.name() + " by " + copies.exchange() + " to " + copies.queue();
         rates.count(counts, id, Counter.PUBLISH, copies.count());

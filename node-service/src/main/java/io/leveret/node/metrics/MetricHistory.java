@@ -20,21 +20,21 @@ public final class MetricHistory {
     /** Figures whose first readings are closer than this were first read together. */
     private static final long TOGETHER_MILLIS = 1_000;
 
-    private final Readings readings;
+    private final MetricSampleStore readings;
     private final String object;
     private final long now;
     private final long step;
     private final int steps;
     /** Counters of messages are kept from their first message on. This figure tells how long they were 0 before. */
-    private final Readings.@Nullable Reading companion;
+    private final MetricSampleStore.@Nullable Sample companion;
 
-    MetricHistory(Readings readings, MetricHistoryView.Kind kind, String object, Window window) {
+    MetricHistory(MetricSampleStore readings, MetricHistoryView.Kind kind, String object, Window window) {
         this.readings = readings;
         this.object = object;
         this.now = readings.nowMillis();
         this.step = TimeUnit.SECONDS.toMillis(window.everySeconds());
         this.steps = window.ageSeconds() / window.everySeconds();
-        Readings.Reading found = kind == MetricHistoryView.Kind.EXCHANGE
+        MetricSampleStore.Sample found = kind == MetricHistoryView.Kind.EXCHANGE
                 ? readings.last(EXCHANGES, EXCHANGES)
                 : readings.last(object, UNACKED);
         this.companion = found != null && readings.isCompleteSince(Math.max(found.firstMillis(), now - steps * step))
@@ -44,7 +44,7 @@ public final class MetricHistory {
 
     /** The value of a figure at the end of each step. */
     public List<@Nullable Double> levels(String figure) {
-        Readings.Reading reading = readings.last(object, figure);
+        MetricSampleStore.Sample reading = readings.last(object, figure);
         if (reading == null) {
             return unknown();
         }
@@ -57,7 +57,7 @@ public final class MetricHistory {
 
     /** The growth of a counter per second, in each step. */
     public List<@Nullable Double> rates(String counter) {
-        Readings.Reading reading = readings.last(object, counter);
+        MetricSampleStore.Sample reading = readings.last(object, counter);
         if (reading == null) {
             return companion == null
                     ? unknown()
@@ -82,7 +82,7 @@ public final class MetricHistory {
     }
 
     /** Measures the part of each step that lies between two times. */
-    private List<@Nullable Double> each(long since, long until, Measure measure) {
+    private List<@Nullable Double> each(long since, long until, IntervalFunction measure) {
         List<@Nullable Double> values = new ArrayList<>();
         for (long start = now - steps * step; start < now; start += step) {
             long from = Math.max(start, since);
@@ -93,7 +93,7 @@ public final class MetricHistory {
     }
 
     /** Gives a span of time its value. */
-    private interface Measure {
+    private interface IntervalFunction {
         double between(long from, long to);
     }
 }

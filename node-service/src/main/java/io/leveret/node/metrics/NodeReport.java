@@ -101,7 +101,7 @@ public record NodeReport(
         TOTALS,
         /** Allows a sum for each vhost to replace its queues. */
         BY_VHOST,
-        /** Allows {@link RecentQueues} to replace the queues. */
+        /** Allows {@link QueueReportCache} to replace the queues. */
         RECENT
     }
 }

@@ -18,15 +18,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Gives each figure its rate, and the earlier values that a client asked for. Any thread. */
 final class Rates {
-    private final Readings readings;
+    private final MetricSampleStore readings;
     private final NodeClock clock;
     private final Map<Window.Figures, Window> windows;
 
     Rates(NodeClock clock) {
-        this(new Readings(clock), clock, Map.of());
+        this(new MetricSampleStore(clock), clock, Map.of());
     }
 
-    Rates(Readings readings, NodeClock clock, Map<Window.Figures, Window> windows) {
+    Rates(MetricSampleStore readings, NodeClock clock, Map<Window.Figures, Window> windows) {
         this.readings = readings;
         this.clock = clock;
         this.windows = windows;
@@ -58,13 +58,13 @@ final class Rates {
 
     /** For a figure that only grows. A lower value belongs to a new object of the same name. */
     Rate counter(Window.Figures figures, String object, String counter, long value) {
-        Readings.Reading reading = readings.read(object, counter, value, true);
+        MetricSampleStore.Sample reading = readings.read(object, counter, value, true);
         return new Rate(reading.perSecond(), samples(figures, reading::valueAgo));
     }
 
     /** For a figure that can fall. */
     Rate gauge(Window.Figures figures, String object, String figure, long value) {
-        Readings.Reading reading = readings.read(object, figure, value, false);
+        MetricSampleStore.Sample reading = readings.read(object, figure, value, false);
         return new Rate(reading.perSecond(), samples(figures, reading::valueAgo));
     }
 

@@ -25,7 +25,7 @@ final class Series {
     private int size;
 
     /** What a series does with its memory when it is full. */
-    enum Room {
+    enum GrowthPolicy {
         /** Takes more, up to {@link #CHANGES_MAX}. */
         GROW,
         /** Forgets its oldest changes. */
@@ -63,7 +63,7 @@ final class Series {
      *
      * @param lastRead when the figure still had the last value
      */
-    void add(long lastRead, long now, long value, Room room) {
+    void add(long lastRead, long now, long value, GrowthPolicy room) {
         long last = size == 0 ? before : values[size - 1];
         if (value == last) {
             return;
@@ -75,7 +75,7 @@ final class Series {
         append(now, value, room);
     }
 
-    private void append(long time, long value, Room room) {
+    private void append(long time, long value, GrowthPolicy room) {
         if (size == times.length) {
             makeRoom(time, room);
         }
@@ -88,13 +88,13 @@ final class Series {
         }
     }
 
-    private void makeRoom(long now, Room room) {
+    private void makeRoom(long now, GrowthPolicy room) {
         thin(now);
-        if (room == Room.SHRINK && times.length > FIRST_ROOM) {
+        if (room == GrowthPolicy.SHRINK && times.length > FIRST_ROOM) {
             int half = Math.max(FIRST_ROOM, times.length / 2);
             forget(size - half + 1);
             resize(half);
-        } else if (size == times.length && room == Room.GROW && size < CHANGES_MAX) {
+        } else if (size == times.length && room == GrowthPolicy.GROW && size < CHANGES_MAX) {
             resize(Math.min(CHANGES_MAX, Math.max(FIRST_ROOM, 2 * size)));
         } else if (size == times.length) {
             forget(size / FIRST_ROOM);

@@ -20,8 +20,8 @@ public final class BlockingThread implements Executor, AutoCloseable {
      */
     public BlockingThread(String name, Consumer<Throwable> broken) {
         this.broken = broken;
-        this.thread =
-                new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new NamedThreads(name));
+        this.thread = new ThreadPoolExecutor(
+                1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new NamedThreadFactory(name));
         thread.allowCoreThreadTimeOut(true);
         // A task that comes after the end is dropped.
         thread.setRejectedExecutionHandler((task, executor) -> {});
@@ -33,7 +33,7 @@ public final class BlockingThread implements Executor, AutoCloseable {
     }
 
     private void run(Runnable task) {
-        Throwable fault = Containment.faultOf(task);
+        Throwable fault = FaultIsolation.faultOf(task);
         if (fault != null) {
             broken.accept(fault);
         }

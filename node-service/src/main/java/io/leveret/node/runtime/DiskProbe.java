@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes and fsyncs a few bytes every second, so that a {@link DiskDeadline} also notices a hanging disk when no queue
+ * Writes and fsyncs a few bytes every second, so that a {@link DiskStallDetector} also notices a hanging disk when no queue
  * writes. The metadata may need the disk then, and Raft does not tell how long its fsyncs take.
  */
 public final class DiskProbe implements AutoCloseable {
@@ -19,11 +19,11 @@ public final class DiskProbe implements AutoCloseable {
 
     private final FileChannel file;
     private final String name;
-    private final DiskDeadline deadline;
+    private final DiskStallDetector deadline;
     private final Worker worker;
     private long count;
 
-    private DiskProbe(Path path, DiskDeadline deadline, FaultHandler faults) throws IOException {
+    private DiskProbe(Path path, DiskStallDetector deadline, FaultHandler faults) throws IOException {
         this.file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         this.name = path.toString();
         this.deadline = deadline;
@@ -31,12 +31,12 @@ public final class DiskProbe implements AutoCloseable {
     }
 
     /** Starts to write to this file, which is created if necessary. */
-    public static DiskProbe start(Path path, DiskDeadline deadline, FaultHandler faults) throws IOException {
+    public static DiskProbe start(Path path, DiskStallDetector deadline, FaultHandler faults) throws IOException {
         return new DiskProbe(path, deadline, faults);
     }
 
     private long write() {
-        DiskDeadline.Operation operation = deadline.begin("fsync", name);
+        DiskStallDetector.Operation operation = deadline.begin("fsync", name);
         try {
             count++;
             file.write(ByteBuffer.allocate(Long.BYTES).putLong(0, count), 0);

@@ -17,7 +17,7 @@ public final class FatalFaultHandler implements FaultHandler {
     @Override
     public void fatal(String what, Throwable cause) {
         try {
-            Thread report = NamedThreads.named(
+            Thread report = NamedThreadFactory.named(
                     "leveret-fatal", () -> LOG.error("fatal error, this node stops: {}", what, cause));
             report.start();
             report.join(LOG_MILLIS_MAX);

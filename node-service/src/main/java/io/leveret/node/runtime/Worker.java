@@ -32,7 +32,7 @@ public final class Worker implements AutoCloseable {
     private Worker(String name, Step step, FaultHandler faults) {
         this.step = step;
         this.faults = faults;
-        this.thread = NamedThreads.named("leveret-" + name, this::work);
+        this.thread = NamedThreadFactory.named("leveret-" + name, this::work);
     }
 
     /** Starts a worker. Its first step runs at once. */

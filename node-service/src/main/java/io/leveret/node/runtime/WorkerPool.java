@@ -18,7 +18,7 @@ public final class WorkerPool implements Executor, AutoCloseable {
      */
     public WorkerPool(String name, int count, int waitingMax) {
         threads = new ThreadPoolExecutor(
-                count, count, 1, TimeUnit.MINUTES, new ArrayBlockingQueue<>(waitingMax), new NamedThreads(name));
+                count, count, 1, TimeUnit.MINUTES, new ArrayBlockingQueue<>(waitingMax), new NamedThreadFactory(name));
         threads.allowCoreThreadTimeOut(true);
     }
 

@@ -32,7 +32,7 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
     private static final ByteProcessor TO_LINE_END = each -> each != '\n' && each != 0;
 
     private final Listener listener;
-    private final Memory memory;
+    private final BodyAllocator memory;
     private final int bodyBytesMax;
     private final String limitName;
 
@@ -79,13 +79,13 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
     }
 
     /** See {@link IncomingBodies#reserve}. */
-    interface Memory {
+    interface BodyAllocator {
 
         IncomingBodies.Reservation reserve(int bytes, IncomingBodies.BodyListener listener);
     }
 
     /** @param limitName the setting behind {@code bodyBytesMax} */
-    FrameDecoder(Listener listener, Memory memory, int bodyBytesMax, String limitName) {
+    FrameDecoder(Listener listener, BodyAllocator memory, int bodyBytesMax, String limitName) {
         this.listener = listener;
         this.memory = memory;
         this.bodyBytesMax = bodyBytesMax;

@@ -42,23 +42,23 @@ final class FrameOutput {
     }
 
     void receipt(String id) {
-        send(new Head("RECEIPT").add("receipt-id", id));
+        send(new FrameHeaderEncoder("RECEIPT").add("receipt-id", id));
     }
 
     void error(StompException fault) {
-        Head head = new Head("ERROR")
+        FrameHeaderEncoder head = new FrameHeaderEncoder("ERROR")
                 .add("message", fault.title())
                 .add("content-type", "text/plain")
-                .add("version", String.join(",", Greeting.VERSIONS));
+                .add("version", String.join(",", ConnectParameters.VERSIONS));
         fault.headers().forEach(head::add);
         send(head, (fault.detail() + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
-    void send(Head head) {
+    void send(FrameHeaderEncoder head) {
         send(head, NO_BODY);
     }
 
-    void send(Head head, byte[] body) {
+    void send(FrameHeaderEncoder head, byte[] body) {
         if (isClosed) {
             return;
         }

@@ -1,7 +1,7 @@
 package io.leveret.node.stomp;
 
 import io.leveret.model.ShortString;
-import io.leveret.node.broker.message.CopyHeaders;
+import io.leveret.node.broker.message.CcHeaders;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.MessagePropertiesBuilder;
@@ -86,8 +86,8 @@ final class MessageHeaders {
     }
 
     /** Adds the properties of a message, and those of its headers that are strings or integers. */
-    static void addTo(Head head, Message message) {
-        MessageProperties properties = MessageProperties.of(CopyHeaders.shown(message.header()));
+    static void addTo(FrameHeaderEncoder head, Message message) {
+        MessageProperties properties = MessageProperties.of(CcHeaders.shown(message.header()));
         TEXTS.forEach((name, property) -> {
             String text = properties.text(property);
             head.add(name, text != null && property == Property.REPLY_TO ? Destination.ofReplyTo(text) : text);

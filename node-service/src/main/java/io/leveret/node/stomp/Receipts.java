@@ -16,7 +16,7 @@ final class Receipts {
     private static final int ENTRY_BYTES = 96;
 
     private final Client client;
-    private final ArrayDeque<Due> due = new ArrayDeque<>();
+    private final ArrayDeque<PendingResponse> due = new ArrayDeque<>();
 
     /** SENDs that were answered before an earlier one. */
     private final TreeSet<Long> early = new TreeSet<>();
@@ -37,7 +37,7 @@ final class Receipts {
     }
 
     /** An answer that is due when so many SENDs are answered. */
-    private record Due(long sends, int bytes, Runnable answer) {}
+    private record PendingResponse(long sends, int bytes, Runnable answer) {}
 
     Receipts(Client client) {
         this.client = client;
@@ -63,7 +63,7 @@ final class Receipts {
         } else if (due.isEmpty() && answeredUpTo == sends) {
             answer.run();
         } else {
-            Due last = new Due(sends, ENTRY_BYTES + 2 * letters, answer);
+            PendingResponse last = new PendingResponse(sends, ENTRY_BYTES + 2 * letters, answer);
             due.add(last);
             bytes += last.bytes;
         }
@@ -88,7 +88,7 @@ final class Receipts {
     /** Gives the answers that are due. */
     void release() {
         while (!isOver && !due.isEmpty() && due.element().sends <= answeredUpTo) {
-            Due first = due.remove();
+            PendingResponse first = due.remove();
             bytes -= first.bytes;
             first.answer.run();
         }

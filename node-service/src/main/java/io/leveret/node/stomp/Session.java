@@ -1,6 +1,6 @@
 package io.leveret.node.stomp;
 
-import io.leveret.node.clients.ChannelContext;
+import io.leveret.node.clients.channel.ChannelContext;
 import java.util.List;
 
 /** The channel of a STOMP connection, as its parts see it. Used on the connection's event loop. */

@@ -1,8 +1,8 @@
 package io.leveret.node.stomp;
 
 import io.leveret.node.broker.vhost.QueueDeclaration;
-import io.leveret.node.clients.ChannelQueues;
 import io.leveret.node.clients.ConnectionContext;
+import io.leveret.node.clients.channel.ChannelQueues;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

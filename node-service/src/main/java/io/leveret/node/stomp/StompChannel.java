@@ -2,13 +2,13 @@ package io.leveret.node.stomp;
 
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.vhost.BrokerException;
-import io.leveret.node.clients.ChannelCommands;
 import io.leveret.node.clients.ChannelStatistics;
-import io.leveret.node.clients.ChannelTimeouts;
 import io.leveret.node.clients.ConnectionContext;
 import io.leveret.node.clients.ConnectionRegistry;
-import io.leveret.node.clients.OpenChannel;
-import io.leveret.node.clients.PublisherBlock;
+import io.leveret.node.clients.PublisherBlocker;
+import io.leveret.node.clients.channel.ChannelCommands;
+import io.leveret.node.clients.channel.ChannelTimeouts;
+import io.leveret.node.clients.channel.OpenChannel;
 import io.leveret.node.runtime.Cancellable;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -34,17 +34,17 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
 
     private final ConnectionContext context;
     private final StompConfig config;
-    private final Greeting greeting;
+    private final ConnectParameters greeting;
     private final FrameOutput out;
     private final Host host;
     private final String id;
     private final ChannelCommands commands;
     private final OpenChannel parts;
-    private final PublisherBlock block;
+    private final PublisherBlocker block;
     private final Receipts receipts = new Receipts(this);
     private final Transactions transactions;
     private final Subscriptions subscriptions;
-    private final Sends sends;
+    private final SendFrameHandler sends;
 
     /** Of the frame that an error is about. The frame is not kept, because an idle connection would hold its body. */
     private @Nullable String currentReceipt;
@@ -77,7 +77,7 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
             ConnectionContext context,
             ConnectionRegistry registry,
             StompConfig config,
-            Greeting greeting,
+            ConnectParameters greeting,
             FrameOutput out,
             Host host) {
         this.context = context;
@@ -89,11 +89,12 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
         commands = new ChannelCommands(context, this, StompException.class);
         parts = new OpenChannel(this, context, registry, host::isGone);
         parts.publisher().select();
-        block = new PublisherBlock(registry, context, reason -> {});
+        block = new PublisherBlocker(registry, context, reason -> {});
         transactions = new Transactions(this, context.window());
         SharedQueues shared = new SharedQueues(context, parts.queues());
         subscriptions = new Subscriptions(this, context, config, out, parts, shared, transactions);
-        sends = new Sends(this, config, parts.publisher(), block, shared, subscriptions, transactions, receipts);
+        sends = new SendFrameHandler(
+                this, config, parts.publisher(), block, shared, subscriptions, transactions, receipts);
         usedAtMillis = context.clock().currentTimeMillis();
     }
 

@@ -3,18 +3,18 @@ package io.leveret.node.stomp;
 import io.leveret.node.broker.auth.Login;
 import io.leveret.node.broker.vhost.VirtualHost;
 import io.leveret.node.clients.ChannelStatistics;
+import io.leveret.node.clients.ClientLogin;
 import io.leveret.node.clients.ClientProtocol;
 import io.leveret.node.clients.ClientServer;
 import io.leveret.node.clients.ConnectionContext;
 import io.leveret.node.clients.ConnectionStatistics;
 import io.leveret.node.clients.DrainTimeout;
 import io.leveret.node.clients.Endpoints;
-import io.leveret.node.clients.Entrance;
 import io.leveret.node.clients.HeartbeatTimer;
 import io.leveret.node.clients.IncomingBodies;
 import io.leveret.node.clients.OpenConnection;
 import io.leveret.node.clients.PublishWindow;
-import io.leveret.node.clients.ReadPauses;
+import io.leveret.node.clients.ReadCoalescer;
 import io.leveret.node.clients.ReadingGate;
 import io.leveret.node.clients.SendBuffer;
 import io.leveret.node.runtime.Cancellable;
@@ -67,7 +67,7 @@ final class StompConnection
     private final PublishWindow window;
     private final ReadingGate reading;
     private final IncomingBodies bodies;
-    private final ReadPauses pauses;
+    private final ReadCoalescer pauses;
     private final SendBuffer buffer;
     private final FrameOutput out;
     private final FrameDecoder decoder;
@@ -81,7 +81,7 @@ final class StompConnection
 
     private State state = State.NEW;
     private volatile Endpoints endpoints;
-    private Greeting greeting = new Greeting(Greeting.OLDEST, 0, 0);
+    private ConnectParameters greeting = new ConnectParameters(ConnectParameters.OLDEST, 0, 0);
     private boolean isConnectedDue;
     private int earlyBytes;
     private boolean isWaitingForLogin;
@@ -118,7 +118,7 @@ final class StompConnection
         this.executor = executor;
         window = new PublishWindow(server.services().memory(), server.services().isCongested(), executor);
         reading = new ReadingGate(socket, window);
-        pauses = new ReadPauses(reading, executor, server.clock());
+        pauses = new ReadCoalescer(reading, executor, server.clock());
         buffer = new SendBuffer(socket, executor, reading, server.services().spool(), this::writable, this::giveUp);
         out = new FrameOutput(buffer, transport.framing());
         bodyBytesMax = Math.min(transport.bodyBytesMax(), server.limits().messageBytesMax());
@@ -177,7 +177,7 @@ final class StompConnection
         if (channel != null) {
             channel.offer(frame);
         } else if (state == State.NEW) {
-            greeting = Greeting.of(frame);
+            greeting = ConnectParameters.of(frame);
             isConnectedDue = true;
             logIn(greeting.read(frame));
         } else {
@@ -226,7 +226,7 @@ final class StompConnection
     public void entered(Login who, VirtualHost vhost) {
         timeout.cancel();
         state = State.RUNNING;
-        Entrance entrance = login().entrance();
+        ClientLogin entrance = login().entrance();
         ConnectionContext open = entrance.context(who, vhost, buffer, reading);
         context = open;
         StompChannel only = new StompChannel(open, server.connections(), config, greeting, out, this);
@@ -246,7 +246,7 @@ final class StompConnection
 
     private void connected(String session) {
         if (isConnectedDue) {
-            out.send(new Head("CONNECTED")
+            out.send(new FrameHeaderEncoder("CONNECTED")
                     .add("server", config.server())
                     .add("session", session)
                     .add("heart-beat", greeting.sendMillis() + "," + greeting.receiveMillis())
@@ -451,14 +451,14 @@ final class StompConnection
                 endpoints,
                 context,
                 login().agreed(bodyBytesMax, greeting),
-                new ConnectionStatistics.Figures(
+                new ConnectionStatistics.ConnectionCounters(
                         connectedAtMillis,
                         shown,
                         state == State.RUNNING ? 1 : 0,
                         receivedBytes,
                         decoder.frames(),
                         out.sentFrames(),
-                        ConnectionStatistics.Publishing.of(reading, bodies)),
+                        ConnectionStatistics.PublishMemoryUsage.of(reading, bodies)),
                 buffer);
     }
 

@@ -1,8 +1,8 @@
 package io.leveret.node.stomp;
 
 import io.leveret.node.broker.vhost.BrokerException;
-import io.leveret.node.clients.Entrance;
-import io.leveret.node.clients.Refusals;
+import io.leveret.node.clients.ClientErrorMapper;
+import io.leveret.node.clients.ClientLogin;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -41,7 +41,7 @@ final class StompException extends RuntimeException {
         if (thrown instanceof StompException own) {
             return own;
         }
-        BrokerException refusal = Refusals.of(thrown);
+        BrokerException refusal = ClientErrorMapper.of(thrown);
         return ofCode(refusal.kind().name(), String.valueOf(refusal.getMessage()));
     }
 
@@ -74,6 +74,6 @@ final class StompException extends RuntimeException {
 
     /** On one line, whatever the client has sent. */
     String forLog() {
-        return Entrance.shown(title + ": " + detail());
+        return ClientLogin.shown(title + ": " + detail());
     }
 }

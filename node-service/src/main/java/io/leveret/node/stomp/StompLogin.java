@@ -3,11 +3,11 @@ package io.leveret.node.stomp;
 import io.leveret.model.ShortString;
 import io.leveret.node.broker.auth.Login;
 import io.leveret.node.broker.vhost.VirtualHost;
+import io.leveret.node.clients.ClientLogin;
 import io.leveret.node.clients.ClientServer;
 import io.leveret.node.clients.ConnectionStatistics;
 import io.leveret.node.clients.Endpoints;
-import io.leveret.node.clients.Entrance;
-import io.leveret.node.clients.HeldAnswer;
+import io.leveret.node.clients.LoginDelay;
 import io.leveret.node.runtime.SerialExecutor;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -15,14 +15,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The way from a CONNECT frame into a vhost. Used on the connection's event loop. */
-final class StompLogin implements Entrance.Visitor {
+final class StompLogin implements ClientLogin.LoginCallback {
 
     private static final String BAD_CONNECT = "Bad CONNECT";
     private static final Map<String, @Nullable Object> CLIENT_PROPERTIES = Map.of("product", "STOMP client");
 
     private final Host host;
-    private final Entrance entrance;
-    private final HeldAnswer held;
+    private final ClientLogin entrance;
+    private final LoginDelay held;
     private String mechanism = "PLAIN";
 
     /** The connection as its login sees it. */
@@ -38,8 +38,8 @@ final class StompLogin implements Entrance.Visitor {
 
     StompLogin(ClientServer server, Endpoints endpoints, SerialExecutor executor, Host host) {
         this.host = host;
-        entrance = new Entrance(server, endpoints, executor, this);
-        held = new HeldAnswer(
+        entrance = new ClientLogin(server, endpoints, executor, this);
+        held = new LoginDelay(
                 server.services().authenticator(), endpoints.remote().getAddress(), executor, server.clock());
     }
 
@@ -64,7 +64,7 @@ final class StompLogin implements Entrance.Visitor {
         entrance.logIn(mechanism, user, passcode == null ? null : passcode.getBytes(StandardCharsets.UTF_8), login -> {
             if (login == null) {
                 StompException refusal =
-                        StompException.fatal(BAD_CONNECT, "Access refused for user '" + Entrance.shown(user) + "'");
+                        StompException.fatal(BAD_CONNECT, "Access refused for user '" + ClientLogin.shown(user) + "'");
                 held.holdLogin(user, 0, () -> host.close(refusal), noRoom);
             } else {
                 String name = ShortString.fits(vhost) ? vhost : "";
@@ -79,7 +79,7 @@ final class StompLogin implements Entrance.Visitor {
     }
 
     @Override
-    public void refuse(Entrance.Refusal kind, String reason) {
+    public void refuse(ClientLogin.RejectionReason kind, String reason) {
         // Many clients send the name of the server, as the specification suggests.
         String advice = reason.endsWith(" not found") ? ". The header 'host' names the virtual host" : "";
         host.close(StompException.fatal(BAD_CONNECT, reason + advice));
@@ -90,7 +90,7 @@ final class StompLogin implements Entrance.Visitor {
         host.close(StompException.of(thrown));
     }
 
-    Entrance entrance() {
+    ClientLogin entrance() {
         return entrance;
     }
 
@@ -100,9 +100,9 @@ final class StompLogin implements Entrance.Visitor {
         entrance.leave();
     }
 
-    ConnectionStatistics.Agreed agreed(int frameBytesMax, Greeting greeting) {
+    ConnectionStatistics.NegotiatedParameters agreed(int frameBytesMax, ConnectParameters greeting) {
         long heartbeatMillis = Math.max(greeting.sendMillis(), greeting.receiveMillis());
-        return new ConnectionStatistics.Agreed(
+        return new ConnectionStatistics.NegotiatedParameters(
                 mechanism, CLIENT_PROPERTIES, 1, frameBytesMax, (int) TimeUnit.MILLISECONDS.toSeconds(heartbeatMillis));
     }
 }

@@ -30,7 +30,7 @@ public record StompProtocol(
     private static final String NAME = "STOMP";
 
     @Override
-    public Names names() {
+    public DisplayNames names() {
         return Transport.names(NAME, "");
     }
 

@@ -1,7 +1,7 @@
 package io.leveret.node.stomp;
 
 import io.leveret.node.broker.message.Message;
-import io.leveret.node.clients.ChannelContext;
+import io.leveret.node.clients.channel.ChannelContext;
 import java.util.ArrayDeque;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +49,7 @@ final class StompSubscription implements ChannelContext.DeliveryWriter {
         this.destination = destination;
         this.mode = mode;
         idPrefix = tag + SEPARATOR + session.id() + SEPARATOR;
-        hasAckHeader = mode != AckMode.AUTO && session.version().equals(Greeting.NEWEST);
+        hasAckHeader = mode != AckMode.AUTO && session.version().equals(ConnectParameters.NEWEST);
     }
 
     @Nullable
@@ -72,7 +72,7 @@ final class StompSubscription implements ChannelContext.DeliveryWriter {
             unsettled.add(tag);
         }
         String messageId = idPrefix + tag;
-        Head head = new Head("MESSAGE")
+        FrameHeaderEncoder head = new FrameHeaderEncoder("MESSAGE")
                 .add(MessageHeaders.SUBSCRIPTION, id)
                 .add(Frame.DESTINATION, Destination.format(message.exchange(), message.routingKey()))
                 .add(MessageHeaders.MESSAGE_ID, messageId)

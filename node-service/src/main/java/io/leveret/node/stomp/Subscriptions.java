@@ -2,10 +2,10 @@ package io.leveret.node.stomp;
 
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.vhost.QueueDeclaration;
-import io.leveret.node.clients.ChannelConsumers;
-import io.leveret.node.clients.ChannelQueues;
 import io.leveret.node.clients.ConnectionContext;
-import io.leveret.node.clients.OpenChannel;
+import io.leveret.node.clients.channel.ChannelConsumers;
+import io.leveret.node.clients.channel.ChannelQueues;
+import io.leveret.node.clients.channel.OpenChannel;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -32,7 +32,7 @@ final class Subscriptions {
     private final ChannelQueues queues;
     private final SharedQueues shared;
     private final Transactions transactions;
-    private final Map<String, Active> byTag = new HashMap<>();
+    private final Map<String, ActiveSubscription> byTag = new HashMap<>();
 
     /** The ended subscriptions in the mode {@code client}, by the numbers of their unsettled deliveries. */
     private final Map<Long, StompSubscription> ended = new HashMap<>();
@@ -42,7 +42,7 @@ final class Subscriptions {
 
     private boolean isEnded;
 
-    private record Active(StompSubscription subscription, String queue) {}
+    private record ActiveSubscription(StompSubscription subscription, String queue) {}
 
     Subscriptions(
             Session session,
@@ -84,7 +84,7 @@ final class Subscriptions {
                 consumers.limitEach(prefetch.intValue()); // as in RabbitMQ, it holds for later subscriptions, too
             }
             boolean isNoAck = mode == StompSubscription.AckMode.AUTO;
-            consume(subscription, new ChannelConsumers.Request(queue, tag, isNoAck, false, arguments), then);
+            consume(subscription, new ChannelConsumers.ConsumeRequest(queue, tag, isNoAck, false, arguments), then);
         };
         if (from.isBound()) {
             subscribeToOwnQueue(from, frame, consume);
@@ -118,9 +118,9 @@ final class Subscriptions {
         });
     }
 
-    private void consume(StompSubscription subscription, ChannelConsumers.Request request, Runnable then) {
+    private void consume(StompSubscription subscription, ChannelConsumers.ConsumeRequest request, Runnable then) {
         session.whenChecked(() -> {
-            byTag.put(request.tag(), new Active(subscription, request.queue()));
+            byTag.put(request.tag(), new ActiveSubscription(subscription, request.queue()));
             consumers.consume(request, tag -> {
                 unclaimed = null;
                 then.run();
@@ -144,7 +144,7 @@ final class Subscriptions {
     /** Finds or makes the queue behind {@code reply-to:/temp-queue/T}, and subscribes to it under that id. */
     void replyQueue(String id, Consumer<String> then) {
         String tag = Frame.checkShort("'reply-to'", BY_ID + id);
-        Active known = byTag.get(tag);
+        ActiveSubscription known = byTag.get(tag);
         if (known != null) {
             then.accept(known.queue());
             return;
@@ -155,14 +155,14 @@ final class Subscriptions {
                 new QueueDeclaration(name, true, false, true, true, Map.of()),
                 declared -> consume(
                         new StompSubscription(session, out, tag, id, queue, StompSubscription.AckMode.AUTO),
-                        new ChannelConsumers.Request(name, tag, true, false, Map.of()),
+                        new ChannelConsumers.ConsumeRequest(name, tag, true, false, Map.of()),
                         () -> then.accept(name)));
     }
 
     void unsubscribe(Frame frame) {
         checkDurableHasId(frame);
         String tag = tag(frame);
-        Active active = byTag.get(tag);
+        ActiveSubscription active = byTag.get(tag);
         if (active == null) {
             String by = tag.startsWith(BY_ID) ? "id" : Frame.DESTINATION;
             throw StompException.ofFrame(
@@ -206,7 +206,7 @@ final class Subscriptions {
 
     /** ACK and NACK. */
     void settle(Frame frame) {
-        String header = session.version().equals(Greeting.NEWEST) ? "id" : MessageHeaders.MESSAGE_ID;
+        String header = session.version().equals(ConnectParameters.NEWEST) ? "id" : MessageHeaders.MESSAGE_ID;
         String messageId = frame.header(header);
         if (messageId == null) {
             throw StompException.ofFrame(
@@ -223,7 +223,7 @@ final class Subscriptions {
             throw StompException.ofFrame(
                     "Invalid header", '"' + frame.command() + "\" must include a valid \"" + header + "\" header");
         }
-        Active active = byTag.get(messageId.substring(0, afterTag));
+        ActiveSubscription active = byTag.get(messageId.substring(0, afterTag));
         // After a reconnect, the same number is another message.
         if ((active == null && !consumers.isUnsettled(number))
                 || !messageId.startsWith(session.id(), afterTag + StompSubscription.SEPARATOR.length())) {
@@ -242,7 +242,7 @@ final class Subscriptions {
     }
 
     /** As in AMQP, a delivery can still be settled after its subscription has ended. */
-    private void settle(@Nullable Active active, long number, Settlement settlement) {
+    private void settle(@Nullable ActiveSubscription active, long number, Settlement settlement) {
         LongConsumer one = each -> {
             ended.remove(each);
             consumers.settle(each, false, settlement);

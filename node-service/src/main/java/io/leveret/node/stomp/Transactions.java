@@ -1,7 +1,7 @@
 package io.leveret.node.stomp;
 
-import io.leveret.node.clients.ChannelTransaction;
 import io.leveret.node.clients.PublishWindow;
+import io.leveret.node.clients.channel.ChannelTransaction;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,12 +24,12 @@ final class Transactions {
 
     private final Session session;
     private final PublishWindow window;
-    private final Map<String, Open> open = new HashMap<>();
+    private final Map<String, Transaction> open = new HashMap<>();
 
     /** Also of the transaction that is being committed. */
     private long heldBytes;
 
-    private static final class Open {
+    private static final class Transaction {
         final List<Runnable> sends = new ArrayList<>();
         final List<Runnable> settlements = new ArrayList<>();
         long bytes;
@@ -47,7 +47,7 @@ final class Transactions {
         } else if (open.size() >= OPEN_MAX) {
             throw StompException.fatal("Bad transaction", "A connection may have " + OPEN_MAX + " open transactions");
         }
-        open.put(name, new Open());
+        open.put(name, new Transaction());
         session.done(frame);
     }
 
@@ -72,8 +72,8 @@ final class Transactions {
         hold(frame).settlements.add(settlement);
     }
 
-    private Open hold(Frame frame) {
-        Open transaction = of(frame);
+    private Transaction hold(Frame frame) {
+        Transaction transaction = of(frame);
         String refusal = window.hold(frame.memoryBytes());
         if (refusal != null) {
             throw ChannelTransaction.tooLarge(refusal);
@@ -84,7 +84,7 @@ final class Transactions {
     }
 
     void commit(Frame frame) {
-        Open transaction = of(frame);
+        Transaction transaction = of(frame);
         open.remove(name(frame));
         Runnable pause = () -> session.afterConfirms(() -> {});
         List<Runnable> steps = new ArrayList<>();
@@ -98,19 +98,19 @@ final class Transactions {
     }
 
     void abort(Frame frame) {
-        Open transaction = of(frame);
+        Transaction transaction = of(frame);
         open.remove(name(frame));
         finish(transaction, frame);
     }
 
-    private void finish(Open transaction, Frame frame) {
+    private void finish(Transaction transaction, Frame frame) {
         heldBytes -= transaction.bytes;
         window.release(transaction.bytes);
         session.done(frame);
     }
 
-    private Open of(Frame frame) {
-        Open transaction = open.get(name(frame));
+    private Transaction of(Frame frame) {
+        Transaction transaction = open.get(name(frame));
         if (transaction == null) {
             throw StompException.ofFrame("Bad transaction", "Invalid transaction identifier: \"" + name(frame) + '"');
         }

@@ -24,8 +24,8 @@ record Transport(
         StompConfig.@Nullable Passcode defaultLogin) {
 
     /** @param version empty before CONNECT */
-    static ClientProtocol.Names names(String name, String version) {
-        return new ClientProtocol.Names(
+    static ClientProtocol.DisplayNames names(String name, String version) {
+        return new ClientProtocol.DisplayNames(
                 name, (name + " " + version).strip(), "{'" + name + "',{" + version.replace('.', ',') + "}}", "stomp");
     }
 }

@@ -1,7 +1,7 @@
 package io.leveret.node.stomp;
 
+import io.leveret.node.clients.ClientLogin;
 import io.leveret.node.clients.Endpoints;
-import io.leveret.node.clients.Entrance;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -172,7 +172,7 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
             LOG.warn(
                     "WebSocket from {} refused: its origin {} is not in web_stomp.allow_origins",
                     Endpoints.client(ctx.channel()),
-                    Entrance.shown(origin));
+                    ClientLogin.shown(origin));
             refuse(ctx, HttpResponseStatus.FORBIDDEN, "Pages of this origin may not connect.");
         } else if (authorization != null && basicLogin == null) {
             refuse(ctx, HttpResponseStatus.BAD_REQUEST, "The Authorization header must be of the Basic scheme.");

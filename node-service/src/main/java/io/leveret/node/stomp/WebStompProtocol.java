@@ -24,7 +24,7 @@ public record WebStompProtocol(
     private static final String NAME = "Web STOMP";
 
     @Override
-    public Names names() {
+    public DisplayNames names() {
         return Transport.names(NAME, "");
     }
 

@@ -95,7 +95,7 @@ public record ClientTls(
 
     /** For a library that performs the handshake itself, on a connected socket. Call {@link #checkDepth} afterwards. */
     public SSLSocketFactory sockets(List<String> versions) {
-        return new LayeredSockets((plain, host, port) -> layer(plain, host, port, versions));
+        return new LayeredSocketFactory((plain, host, port) -> layer(plain, host, port, versions));
     }
 
     /** The name that the certificate of this host must have; null if none is checked. */
@@ -153,8 +153,8 @@ public record ClientTls(
 
     /** The same for any number of requests, which then share their idle connections. */
     public Consumer<HttpsURLConnection> forRequests(List<String> versions) {
-        LayeredSockets sockets =
-                new LayeredSockets((plain, host, port) -> handshake(layer(plain, host, port, versions)));
+        LayeredSocketFactory sockets =
+                new LayeredSocketFactory((plain, host, port) -> handshake(layer(plain, host, port, versions)));
         return request -> {
             request.setSSLSocketFactory(sockets);
             // The handshake has checked the name, if it is to be checked.
@@ -166,7 +166,7 @@ public record ClientTls(
     public SSLContext context() throws SSLException {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(keys(), isVerifying ? trusted() : new TrustManager[] {new TrustingAll()}, null);
+            context.init(keys(), isVerifying ? trusted() : new TrustManager[] {new InsecureTrustManager()}, null);
             return context;
         } catch (GeneralSecurityException e) {
             throw new SSLException("TLS cannot be set up: " + e.getMessage(), e);

@@ -11,26 +11,26 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * The certificates and keys of this node, for AMQP and all inter-node ports. What its methods return may be kept, and uses
- * for each new connection what {@link WatchedBundles} has loaded last. Any thread.
+ * for each new connection what {@link TlsFileWatcher} has loaded last. Any thread.
  */
 public final class TlsMaterial {
-    private volatile LoadedFiles current;
+    private volatile LoadedTlsFiles current;
     private final SSLContext context;
     private final X509ExtendedKeyManager keys =
             new ReloadableKeyManager(() -> current().keys());
     private final X509ExtendedTrustManager authorities = new ReloadableTrustManager(
             () -> Objects.requireNonNull(current().authorities(), "no CA certificates are configured"));
 
-    TlsMaterial(LoadedFiles first) {
+    TlsMaterial(LoadedTlsFiles first) {
         current = first;
         context = ReloadableContext.of(() -> current().context());
     }
 
-    void replace(LoadedFiles next) {
+    void replace(LoadedTlsFiles next) {
         current = next;
     }
 
-    LoadedFiles current() {
+    LoadedTlsFiles current() {
         return current;
     }
 

@@ -6,11 +6,11 @@ import io.leveret.node.cluster.discovery.Roster;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.NodeIdentity;
-import io.leveret.node.cluster.raft.FormatOneMetadata;
 import io.leveret.node.cluster.raft.MemberFiles;
 import io.leveret.node.cluster.raft.MetadataSettings;
-import io.leveret.node.cluster.replication.FormatOneStreams;
-import io.leveret.node.journal.FormatOneJournal;
+import io.leveret.node.cluster.raft.V1MetadataConverter;
+import io.leveret.node.cluster.replication.V1StreamConverter;
+import io.leveret.node.journal.V1JournalConverter;
 import io.leveret.node.runtime.FileTree;
 import java.io.IOException;
 import java.nio.file.FileStore;
@@ -40,7 +40,7 @@ public final class DataUpgrade {
     private final Path data;
     private final List<MemberAddress> members;
     private final BiFunction<Roster, Path, MetadataSettings> settings;
-    private final FolderSwap swap;
+    private final DirectorySwap swap;
 
     /**
      * @param members from the settings, because format 1 did not store them
@@ -50,20 +50,20 @@ public final class DataUpgrade {
         this.data = data.toAbsolutePath();
         this.members = members;
         this.settings = settings;
-        this.swap = new FolderSwap(this.data);
+        this.swap = new DirectorySwap(this.data);
     }
 
     /** Whether {@link #run} has a journal to convert, or a conversion to finish. It reads little, and needs no lock. */
     public boolean isDue() throws IOException {
-        return FolderSwap.isUnfinished(data) || FormatOneJournal.isIn(data.resolve(FolderSwap.JOURNAL));
+        return DirectorySwap.isUnfinished(data) || V1JournalConverter.isIn(data.resolve(DirectorySwap.JOURNAL));
     }
 
     /** @throws IOException when this release must not open the folder; its data is unchanged then */
     public void run() throws IOException {
-        for (FolderSwap.Step step : prepare()) {
+        for (DirectorySwap.Step step : prepare()) {
             step.run();
         }
-        Path original = data.resolve(FolderSwap.ORIGINAL);
+        Path original = data.resolve(DirectorySwap.ORIGINAL);
         if (FileTree.exists(original)) {
             LOG.info(
                     "{} has the data as release 0.1.0 left it ({} MiB). Delete it when you will not go back: see docs/operating/upgrading.md",
@@ -73,17 +73,17 @@ public final class DataUpgrade {
     }
 
     /** Converts beside the original. Returns the steps that put the result in its place. */
-    List<FolderSwap.Step> prepare() throws IOException {
-        if (FolderSwap.isUnfinished(data)) {
+    List<DirectorySwap.Step> prepare() throws IOException {
+        if (DirectorySwap.isUnfinished(data)) {
             LOG.info("finishing the conversion of {}", data);
             return swap.steps();
         }
-        StoredVersions.FormatOne old = StoredVersions.check(data);
+        StoredVersions.LegacyData old = StoredVersions.check(data);
         swap.clear();
         if (!old.isAny()) {
             return List.of();
         }
-        FormatOneMetadata.takeBack(settings.apply(new Roster(Roster.NO_ID, members), data));
+        V1MetadataConverter.takeBack(settings.apply(new Roster(Roster.NO_ID, members), data));
         checkDisk();
         LOG.info("converting the data of release 0.1.0 in {}", data);
         try {
@@ -97,18 +97,18 @@ public final class DataUpgrade {
         return swap.steps();
     }
 
-    private void convert(StoredVersions.FormatOne old, Path target) throws IOException {
+    private void convert(StoredVersions.LegacyData old, Path target) throws IOException {
         if (old.isMetadata()) {
             Roster roster = new Roster(CLUSTER_ID, members);
             MetadataSettings converted = settings.apply(roster, target);
             checkName(
                     converted,
-                    FormatOneMetadata.convert(settings.apply(new Roster(Roster.NO_ID, members), data), converted));
+                    V1MetadataConverter.convert(settings.apply(new Roster(Roster.NO_ID, members), data), converted));
             MemberFiles.in(target).store(roster);
         }
         if (old.isJournal()) {
-            new FormatOneJournal(new FormatOneStreams())
-                    .convert(data.resolve(FolderSwap.JOURNAL), target.resolve(FolderSwap.JOURNAL));
+            new V1JournalConverter(new V1StreamConverter())
+                    .convert(data.resolve(DirectorySwap.JOURNAL), target.resolve(DirectorySwap.JOURNAL));
         }
     }
 
@@ -126,7 +126,7 @@ public final class DataUpgrade {
     private void checkDisk() throws IOException {
         FileStore disk = Files.getFileStore(data);
         long needed = 0;
-        for (String name : List.of(FolderSwap.JOURNAL, FolderSwap.METADATA)) {
+        for (String name : List.of(DirectorySwap.JOURNAL, DirectorySwap.METADATA)) {
             Path part = data.resolve(name);
             if (Files.isSymbolicLink(part)
                     || (FileTree.exists(part) && !Files.getFileStore(part).equals(disk))) {

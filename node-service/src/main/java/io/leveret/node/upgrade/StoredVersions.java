@@ -4,16 +4,16 @@ import io.leveret.model.Causes;
 import io.leveret.node.cluster.features.FeatureFile;
 import io.leveret.node.cluster.metadata.ForceBootReport;
 import io.leveret.node.cluster.metadata.NodeIdentity;
-import io.leveret.node.cluster.progress.Progress;
-import io.leveret.node.cluster.raft.FormatOneMetadata;
+import io.leveret.node.cluster.progress.ProgressFile;
 import io.leveret.node.cluster.raft.MemberFiles;
-import io.leveret.node.cluster.raft.MetadataFolder;
-import io.leveret.node.cluster.replication.DeliveredAtStop;
-import io.leveret.node.journal.FormatOneJournal;
+import io.leveret.node.cluster.raft.MetadataDirectory;
+import io.leveret.node.cluster.raft.V1MetadataConverter;
+import io.leveret.node.cluster.replication.DeliveredIdsFile;
 import io.leveret.node.journal.JournalVersions;
+import io.leveret.node.journal.V1JournalConverter;
 import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.runtime.UnknownFormatException;
-import io.leveret.node.setaside.SetAside;
+import io.leveret.node.setaside.SetAsideStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.slf4j.Logger;
@@ -26,13 +26,13 @@ public final class StoredVersions {
     private StoredVersions() {}
 
     /** Which parts of a data folder have format 1. */
-    record FormatOne(boolean isJournal, boolean isMetadata) {
+    record LegacyData(boolean isJournal, boolean isMetadata) {
         boolean isAny() {
             return isJournal || isMetadata;
         }
     }
 
-    private interface Reading {
+    private interface ReadOperation {
         void run() throws IOException;
     }
 
@@ -42,38 +42,38 @@ public final class StoredVersions {
      * @throws IOException when this release cannot open the folder as it is
      */
     public static void requireCurrent(Path data) throws IOException {
-        if (FolderSwap.isUnfinished(data) || check(data).isAny()) {
+        if (DirectorySwap.isUnfinished(data) || check(data).isAny()) {
             throw new IOException("the data in " + data + " is that of release 0.1.0. Start the node once without"
                     + " LEVERET_STANDBY, which converts it: see docs/operating/upgrading.md");
         }
     }
 
     /** @throws IOException when the folder has a feature flag or a format that this release does not know */
-    static FormatOne check(Path data) throws IOException {
+    static LegacyData check(Path data) throws IOException {
         new FeatureFile(data).check();
-        Path metadata = MetadataFolder.in(data);
-        Path journal = data.resolve(FolderSwap.JOURNAL);
+        Path metadata = MetadataDirectory.in(data);
+        Path journal = data.resolve(DirectorySwap.JOURNAL);
         despiteDamage(() -> NodeIdentity.last(data));
         despiteDamage(() -> MemberFiles.in(data).roster());
         despiteDamage(() -> ForceBootReport.read(metadata));
-        despiteDamage(() -> Progress.read(data));
-        despiteDamage(() -> new SetAside(data, new SystemClock()).list());
-        DeliveredAtStop.checkVersion(data);
-        boolean isOldJournal = FormatOneJournal.isIn(journal);
+        despiteDamage(() -> ProgressFile.read(data));
+        despiteDamage(() -> new SetAsideStore(data, new SystemClock()).list());
+        DeliveredIdsFile.checkVersion(data);
+        boolean isOldJournal = V1JournalConverter.isIn(journal);
         // Damaged metadata does not tell its format, but the journal beside it does.
-        FormatOne old = new FormatOne(
-                isOldJournal, isOldJournal ? MetadataFolder.hasLog(metadata) : FormatOneMetadata.isIn(metadata));
+        LegacyData old = new LegacyData(
+                isOldJournal, isOldJournal ? MetadataDirectory.hasLog(metadata) : V1MetadataConverter.isIn(metadata));
         if (!old.isJournal()) {
             JournalVersions.check(journal);
         }
         if (!old.isMetadata()) {
-            MetadataFolder.checkVersions(metadata);
+            MetadataDirectory.checkVersions(metadata);
         }
         return old;
     }
 
     /** Whoever needs a damaged file reports or repairs it. */
-    private static void despiteDamage(Reading reading) throws UnknownFormatException {
+    private static void despiteDamage(ReadOperation reading) throws UnknownFormatException {
         try {
             reading.run();
         } catch (UnknownFormatException e) {

@@ -2,6 +2,9 @@ package io.leveret.node.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.node.bridge.plan.AckMode;
+import io.leveret.node.bridge.plan.SourceMessage;
+import io.leveret.node.bridge.plan.SourceSettings;
 import io.leveret.node.broker.message.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +19,7 @@ class TransferTest {
     /** Tags that the source still has. */
     private final TreeSet<Long> held = new TreeSet<>();
 
-    private final Transfer.Ends ends = new Transfer.Ends() {
+    private final Transfer.Actions ends = new Transfer.Actions() {
         @Override
         public boolean isWritable() {
             return true;

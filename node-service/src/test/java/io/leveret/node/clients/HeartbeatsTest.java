@@ -2,7 +2,7 @@ package io.leveret.node.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.node.clients.Heartbeats.Due;
+import io.leveret.node.clients.Heartbeats.TickAction;
 import org.junit.jupiter.api.Test;
 
 class HeartbeatsTest {
@@ -10,23 +10,23 @@ class HeartbeatsTest {
 
     @Test
     void anIdleServerSendsTwicePerInterval() {
-        assertThat(heartbeats.tick(3, 1, true)).isEqualTo(Due.NOTHING);
-        assertThat(heartbeats.tick(3, 2, true)).isEqualTo(Due.SEND);
-        assertThat(heartbeats.tick(4, 3, true)).isEqualTo(Due.SEND);
-        assertThat(heartbeats.tick(5, 4, true)).isEqualTo(Due.SEND);
+        assertThat(heartbeats.tick(3, 1, true)).isEqualTo(TickAction.NOTHING);
+        assertThat(heartbeats.tick(3, 2, true)).isEqualTo(TickAction.SEND);
+        assertThat(heartbeats.tick(4, 3, true)).isEqualTo(TickAction.SEND);
+        assertThat(heartbeats.tick(5, 4, true)).isEqualTo(TickAction.SEND);
     }
 
     @Test
     void aBusyServerSendsNoHeartbeats() {
         for (int sent = 1; sent < 10; sent++) {
-            assertThat(heartbeats.tick(sent, sent, true)).isEqualTo(Due.NOTHING);
+            assertThat(heartbeats.tick(sent, sent, true)).isEqualTo(TickAction.NOTHING);
         }
     }
 
     @Test
     void aClientIsGivenUpAfterTwoSilentIntervals() {
         int ticks = 0;
-        while (heartbeats.tick(ticks, 7, true) != Due.GIVE_UP) {
+        while (heartbeats.tick(ticks, 7, true) != TickAction.GIVE_UP) {
             ticks++;
         }
         // The first interval ends early, because it includes the bytes of the handshake.
@@ -36,14 +36,14 @@ class HeartbeatsTest {
     @Test
     void oneByteInTwoIntervalsKeepsTheConnection() {
         for (int i = 0; i < 100; i++) {
-            assertThat(heartbeats.tick(i, 1 + i / 4, true)).isNotEqualTo(Due.GIVE_UP);
+            assertThat(heartbeats.tick(i, 1 + i / 4, true)).isNotEqualTo(TickAction.GIVE_UP);
         }
     }
 
     @Test
     void aSilentClientIsKeptWhileTheServerDoesNotRead() {
         for (int i = 0; i < 100; i++) {
-            assertThat(heartbeats.tick(i, 7, false)).isNotEqualTo(Due.GIVE_UP);
+            assertThat(heartbeats.tick(i, 7, false)).isNotEqualTo(TickAction.GIVE_UP);
         }
     }
 }

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.MessageProperties;
-import io.leveret.node.NodeProcess;
-import io.leveret.node.WholeNodesTest;
 import io.leveret.node.runtime.MessagePool;
+import io.leveret.node.server.NodeProcess;
+import io.leveret.node.server.WholeNodesTest;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,7 @@ package io.leveret.node.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.node.broker.queue.DeliveryMemory;
+import io.leveret.node.broker.queue.core.DeliveryMemory;
 import io.leveret.node.runtime.ManualExecutor;
 import io.leveret.node.runtime.MessagePool;
 import io.netty.buffer.ByteBuf;

@@ -1,6 +1,6 @@
 package io.leveret.node.clients;
 
-import io.leveret.node.broker.queue.DeliveryMemory;
+import io.leveret.node.broker.queue.core.DeliveryMemory;
 import java.nio.file.Path;
 
 /** Send spools for brokers without a data directory. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leveret.node.clients.TlsConfig.ClientCertificates;
-import io.leveret.node.clients.TlsConfig.LoginFrom;
+import io.leveret.node.clients.TlsConfig.UserNameSource;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
@@ -47,7 +47,7 @@ class AccessSettingsTest {
         environment.put("LEVERET_TLS_LOGIN_FROM", "common_name");
         TlsSettings verified = NodeConfig.fromEnvironment(environment).tls();
         assertThat(verified.clientCertificates()).isEqualTo(ClientCertificates.WANTED);
-        assertThat(verified.loginFrom()).isEqualTo(LoginFrom.COMMON_NAME);
+        assertThat(verified.loginFrom()).isEqualTo(UserNameSource.COMMON_NAME);
         environment.put("LEVERET_TLS_FAIL_IF_NO_PEER_CERT", "true");
         assertThat(NodeConfig.fromEnvironment(environment).tls().clientCertificates())
                 .isEqualTo(ClientCertificates.NEEDED);

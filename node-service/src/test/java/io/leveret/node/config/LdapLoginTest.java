@@ -16,12 +16,12 @@ import com.unboundid.ldap.sdk.ModificationType;
 import com.unboundid.ldap.sdk.ResultCode;
 import io.leveret.model.VhostName;
 import io.leveret.model.settings.RabbitMqSettings;
+import io.leveret.node.broker.auth.AccessCheck;
 import io.leveret.node.broker.auth.Account;
 import io.leveret.node.broker.auth.AuthBackend;
 import io.leveret.node.broker.auth.BackendUnavailableException;
 import io.leveret.node.broker.auth.LoginResult;
-import io.leveret.node.broker.auth.Question;
-import io.leveret.node.runtime.ShownSettings;
+import io.leveret.node.runtime.SettingsRedactor;
 import io.leveret.testing.FreePorts;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
@@ -185,7 +185,7 @@ class LdapLoginTest {
     }
 
     private boolean enters(Account account) {
-        return result(backend.rights(account).ask(Question.vhost(new VhostName("/"), ""), notes::add));
+        return result(backend.rights(account).ask(AccessCheck.vhost(new VhostName("/"), ""), notes::add));
     }
 
     @Test
@@ -539,7 +539,7 @@ class LdapLoginTest {
                 variables("auth_ldap.ssl_options.password = hare", SERVICE.replace("-secret", "-hare"));
 
         assertThat(variables.values()).contains("hare", "service-hare");
-        assertThat(ShownSettings.variables(variables).toString())
+        assertThat(SettingsRedactor.variables(variables).toString())
                 .contains("uid=service")
                 .doesNotContain("hare");
     }

@@ -13,13 +13,13 @@ import io.leveret.node.broker.auth.PasswordHash;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.clients.ServerLimits;
 import io.leveret.node.cluster.metadata.NodeIdentity;
-import io.leveret.node.control.definitions.StartDefinitions;
-import io.leveret.node.runtime.MemoryWatch;
-import io.leveret.node.runtime.ResourceWatch;
+import io.leveret.node.control.definitions.StartupDefinitions;
+import io.leveret.node.runtime.DiskSpaceMonitor;
+import io.leveret.node.runtime.MemoryMonitor;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.runtime.WorkerPool;
-import io.leveret.node.standby.StandbySettings;
+import io.leveret.node.sharedstorage.StandbySettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -41,9 +41,9 @@ class NodeConfigTest {
     @TempDir
     private Path files;
 
-    private StartDefinitions loaded(String json) {
+    private StartupDefinitions loaded(String json) {
         try {
-            return StartDefinitions.read(Files.writeString(files.resolve("definitions.json"), json));
+            return StartupDefinitions.read(Files.writeString(files.resolve("definitions.json"), json));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -67,7 +67,8 @@ class NodeConfigTest {
                 NodeConfig.fromEnvironment(Map.of("LEVERET_SECRET", SECRET, "LEVERET_CONSUMER_TIMEOUT_SECONDS", "20"));
         NodeIdentity identity = NodeIdentity.raise(files, new SecureRandomness(), new SystemClock());
         try (WorkerPool handshakes = new WorkerPool("tls", 1, 1)) {
-            AmqpServerConfig amqp = PartSettings.of(config, files, "1", null).amqp(identity, handshakes);
+            AmqpServerConfig amqp =
+                    ComponentSettings.of(config, files, "1", null).amqp(identity, handshakes);
             assertThat(amqp.settleTimeoutMillis()).isEqualTo(20_000);
         }
     }
@@ -153,7 +154,7 @@ class NodeConfigTest {
 
     @Test
     void definitionsWithUsersTakeThePlaceOfTheDefaultUser() {
-        FirstStart first =
+        BootstrapSettings first =
                 NodeConfig.fromEnvironment(Map.of("LEVERET_SECRET", SECRET)).firstStart();
 
         assertThat(first.form(loaded("{'users': [{}]}"), new SecureRandomness()).changes())
@@ -245,8 +246,8 @@ class NodeConfigTest {
                 .isEqualTo(
                         new ServerLimits(100, -1, 16 << 20, Runtime.getRuntime().maxMemory() / 2));
         assertThat(limits.channelMax()).isEqualTo(65_535);
-        try (MemoryWatch memory = new MemoryWatch();
-                ResourceWatch disk = new ResourceWatch(() -> 0, 0)) {
+        try (MemoryMonitor memory = new MemoryMonitor();
+                DiskSpaceMonitor disk = new DiskSpaceMonitor(() -> 0, 0)) {
             limits.applyTo(memory, disk);
             assertThat(memory.limitBytes()).isEqualTo(memory.physicalBytes() / 2);
             assertThat(disk.lowBytes()).isEqualTo(2_000_000_000);

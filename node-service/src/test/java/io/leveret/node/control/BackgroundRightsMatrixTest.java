@@ -1,6 +1,6 @@
 package io.leveret.node.control;
 
-import static io.leveret.node.ControlFixture.expect;
+import static io.leveret.node.server.ControlFixture.expect;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -8,11 +8,11 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpServer;
 import io.leveret.model.UserName;
 import io.leveret.model.definition.Creator;
-import io.leveret.node.ControlFixture;
-import io.leveret.node.ControlFixture.Reply;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Migration;
 import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.server.ControlFixture;
+import io.leveret.node.server.ControlFixture.Reply;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

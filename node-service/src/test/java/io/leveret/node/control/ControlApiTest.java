@@ -1,6 +1,6 @@
 package io.leveret.node.control;
 
-import static io.leveret.node.ControlFixture.expect;
+import static io.leveret.node.server.ControlFixture.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,9 +10,9 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.impl.NetworkConnection;
 import io.leveret.model.PercentEncoding;
-import io.leveret.node.ControlFixture;
-import io.leveret.node.ControlFixture.Reply;
-import io.leveret.node.runtime.DiskDeadline;
+import io.leveret.node.runtime.DiskStallDetector;
+import io.leveret.node.server.ControlFixture;
+import io.leveret.node.server.ControlFixture.Reply;
 import io.leveret.testing.ErrorLines;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -454,7 +454,7 @@ class ControlApiTest {
     @Test
     void aDiskThatHangsIsAnAlarm() {
         ErrorLines.expect("disk is not responding");
-        DiskDeadline.Operation fsync = node.diskDeadline.begin("an fsync", "a file");
+        DiskStallDetector.Operation fsync = node.diskDeadline.begin("an fsync", "a file");
         Awaitility.await().until(node.diskDeadline::isHanging);
         expect(503, "\"resource\":\"disk response\"", node.get("/health/checks/local-alarms"));
         fsync.end();

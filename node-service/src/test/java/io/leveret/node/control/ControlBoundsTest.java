@@ -1,6 +1,6 @@
 package io.leveret.node.control;
 
-import static io.leveret.node.ControlFixture.expect;
+import static io.leveret.node.server.ControlFixture.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,9 +11,9 @@ import io.leveret.model.ExchangeName;
 import io.leveret.model.control.ControlVersion;
 import io.leveret.model.control.Receivers;
 import io.leveret.model.json.LenientJson;
-import io.leveret.node.ControlFixture;
-import io.leveret.node.ControlFixture.Reply;
 import io.leveret.node.broker.message.FieldTableCodec;
+import io.leveret.node.server.ControlFixture;
+import io.leveret.node.server.ControlFixture.Reply;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.math.BigDecimal;

@@ -10,20 +10,20 @@ import io.leveret.model.control.ControlSignature;
 import io.leveret.model.control.HttpTransport;
 import io.leveret.model.control.PlainNodeException;
 import io.leveret.model.control.SignedClient;
-import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.ControlServer;
 import io.leveret.node.control.http.ControlServlet;
 import io.leveret.node.control.http.ControlTls;
+import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.RequestGuard;
 import io.leveret.node.control.http.Routes;
-import io.leveret.node.control.http.TlsFront;
+import io.leveret.node.control.http.TlsTerminatingProxy;
 import io.leveret.node.runtime.CloseStack;
-import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.HeapBudget;
 import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.SystemClock;
+import io.leveret.node.tls.TlsFileWatcher;
 import io.leveret.node.tls.TlsFiles;
 import io.leveret.node.tls.TlsMaterial;
-import io.leveret.node.tls.WatchedBundles;
 import io.leveret.testing.FreePorts;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
@@ -67,7 +67,7 @@ class ControlTlsTest {
                 .setIsCertificateAuthority(true)
                 .buildSelfSigned();
         Path own = Files.createTempDirectory(folder, "tls");
-        return files.add(new WatchedBundles(
+        return files.add(new TlsFileWatcher(
                         new TlsFiles(
                                 Files.writeString(own.resolve("pem"), made.getCertificatePEM()),
                                 Files.writeString(own.resolve("key"), made.getPrivateKeyPEM()),
@@ -81,15 +81,16 @@ class ControlTlsTest {
     private void start(TlsMaterial vouchedFor, TlsMaterial shown) {
         node.close();
         node = new CloseStack();
-        Routes routes = new Routes().add("POST", "echo", request -> Answer.of(request.json()));
+        Routes routes = new Routes().add("POST", "echo", request -> HandlerResponse.of(request.json()));
         RequestGuard guard = new RequestGuard(
                 SIGNATURE, new SystemClock(), UUID.randomUUID().toString(), new ControlTls(vouchedFor, false));
         ControlServer server = node.add(new ControlServer(
                 local(shown == null ? port : 0),
-                new ControlServlet(guard, null, routes, () -> new MessagePool(HeapShare.MESSAGES::bytes)),
+                new ControlServlet(guard, null, routes, () -> new MessagePool(HeapBudget.MESSAGES::bytes)),
                 () -> true));
         if (shown != null) {
-            node.add(new TlsFront(local(port), local(server.port()), shown, (what, cause) -> faults.add(what)));
+            node.add(new TlsTerminatingProxy(
+                    local(port), local(server.port()), shown, (what, cause) -> faults.add(what)));
         }
     }
 

@@ -1,9 +1,9 @@
 package io.leveret.node.control;
 
-import static io.leveret.node.ControlFixture.expect;
 import static io.leveret.node.control.ExternalUsers.USER;
 import static io.leveret.node.control.ExternalUsers.authenticate;
 import static io.leveret.node.control.ExternalUsers.caller;
+import static io.leveret.node.server.ControlFixture.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -13,9 +13,9 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.impl.CredentialsProvider;
 import com.rabbitmq.client.impl.CredentialsRefreshService;
-import io.leveret.node.ControlFixture;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.server.ControlFixture;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,14 +1,14 @@
 package io.leveret.node.control;
 
-import static io.leveret.node.ControlFixture.expect;
+import static io.leveret.node.server.ControlFixture.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
-import io.leveret.node.ControlFixture;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.runtime.SecureRandomness;
+import io.leveret.node.server.ControlFixture;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

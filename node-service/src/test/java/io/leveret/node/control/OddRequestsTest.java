@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leveret.model.PercentEncoding;
-import io.leveret.node.ControlFixture;
 import io.leveret.node.OddValues;
+import io.leveret.node.server.ControlFixture;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;

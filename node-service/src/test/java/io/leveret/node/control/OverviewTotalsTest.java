@@ -1,6 +1,6 @@
 package io.leveret.node.control;
 
-import static io.leveret.node.ControlFixture.expect;
+import static io.leveret.node.server.ControlFixture.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Channel;
@@ -9,7 +9,7 @@ import com.rabbitmq.client.ConnectionFactory;
 import io.leveret.model.view.MessageStats;
 import io.leveret.model.view.OverviewView;
 import io.leveret.model.view.OverviewView.ObjectTotals;
-import io.leveret.node.ControlFixture;
+import io.leveret.node.server.ControlFixture;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -14,7 +14,7 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.VhostDefinition;
 import io.leveret.model.view.ListenerView;
 import io.leveret.node.broker.auth.Permissions;
-import io.leveret.node.broker.auth.UsageElsewhere;
+import io.leveret.node.broker.auth.RemoteUsageProvider;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.clients.BrokerServices;
 import io.leveret.node.clients.ClientServer;
@@ -24,32 +24,32 @@ import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.SharedMetadata;
-import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.ControlRequest;
-import io.leveret.node.control.http.PeerControl;
+import io.leveret.node.control.http.HandlerResponse;
+import io.leveret.node.control.http.PeerControlClient;
 import io.leveret.node.control.http.RequestMemory;
 import io.leveret.node.control.http.Routes;
-import io.leveret.node.control.resource.HealthResource;
-import io.leveret.node.control.resource.OverviewResource;
-import io.leveret.node.control.resource.Resources;
-import io.leveret.node.control.scope.ControlScope;
-import io.leveret.node.control.scope.LedQueues.MirrorProgress;
-import io.leveret.node.control.scope.MemberControl;
-import io.leveret.node.control.scope.NodeControl;
-import io.leveret.node.control.scope.PeerLinkStatus;
+import io.leveret.node.control.resource.ResourceContext;
+import io.leveret.node.control.resource.broker.OverviewResource;
+import io.leveret.node.control.resource.cluster.HealthResource;
+import io.leveret.node.control.spi.ControlContext;
+import io.leveret.node.control.spi.LocalLeaders.MirrorProgress;
+import io.leveret.node.control.spi.MemberControl;
+import io.leveret.node.control.spi.NodeControl;
+import io.leveret.node.control.spi.PeerLinkStatus;
 import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.control.view.ClusterView.Selection;
 import io.leveret.node.control.view.SyncProgress;
 import io.leveret.node.journal.JournalStatistics;
-import io.leveret.node.metrics.LocalFigures;
-import io.leveret.node.metrics.NodeFacts;
+import io.leveret.node.metrics.LocalStatistics;
+import io.leveret.node.metrics.NodeInfo;
 import io.leveret.node.metrics.QueueChurn;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.RecordedFaults;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
-import io.leveret.node.setaside.SetAside;
+import io.leveret.node.setaside.SetAsideStore;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -82,8 +82,8 @@ class PeersTest {
     private final SecureRandomness randomness = new SecureRandomness();
     private final SharedMetadata metadata = new SharedMetadata();
     private final SharedMetadata.Node store = metadata.node(SELF, 1, UUID.randomUUID());
-    private final PeerControl peers =
-            new PeerControl(new ControlSignature("a secret for tests"), clock, randomness, false);
+    private final PeerControlClient peers =
+            new PeerControlClient(new ControlSignature("a secret for tests"), clock, randomness, false);
     private final Map<NodeName, HttpServer> servers = new HashMap<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final CountDownLatch bothAsked = new CountDownLatch(PEERS.size());
@@ -140,14 +140,14 @@ class PeersTest {
         });
     }
 
-    private ControlScope scope() {
+    private ControlContext scope() {
         servers.forEach((node, server) -> store.propose(new ClusterCommand.PutAddress(
                         new MemberAddress(
                                 node, "127.0.0.1", 1, 1, 1, server.getAddress().getPort()),
                         List.of()))
                 .toCompletableFuture()
                 .join());
-        return new ControlScope(
+        return new ControlContext(
                 store,
                 null,
                 new ConnectedLinks(),
@@ -199,7 +199,7 @@ class PeersTest {
         }
     }
 
-    private record FixedPorts(List<ListenerView> open, boolean areSuspended) implements ControlScope.Listeners {
+    private record FixedPorts(List<ListenerView> open, boolean areSuspended) implements ControlContext.Listeners {
         @Override
         public void setSuspended(boolean areSuspended) {
             throw new UnsupportedOperationException();
@@ -207,7 +207,7 @@ class PeersTest {
     }
 
     /** The figures of a node that is low on memory. */
-    private LocalFigures figures() {
+    private LocalStatistics figures() {
         ClientServer amqp = new ClientServer(
                 ServerLimits.usual(Long.MAX_VALUE),
                 SELF + "/1",
@@ -215,14 +215,14 @@ class PeersTest {
                         null,
                         null,
                         new Permissions(store),
-                        UsageElsewhere.NOWHERE,
+                        RemoteUsageProvider.NOWHERE,
                         null,
                         TestSpools.withoutDisk(),
                         () -> false),
                 loops,
                 clock,
                 faults);
-        NodeFacts facts = new NodeFacts(
+        NodeInfo facts = new NodeInfo(
                 SELF.value(),
                 "1",
                 Path.of("."),
@@ -239,7 +239,7 @@ class PeersTest {
                 () -> 1,
                 () -> 0,
                 () -> new JournalStatistics(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, false, false));
-        return new LocalFigures(facts, amqp.connections(), null, new QueueChurn(SELF, () -> 0), clock, () -> false);
+        return new LocalStatistics(facts, amqp.connections(), null, new QueueChurn(SELF, () -> 0), clock, () -> false);
     }
 
     private ClusterView cluster() {
@@ -324,7 +324,7 @@ class PeersTest {
     void theHealthOfAnotherNodeIncludesItsAlarms() {
         answers(PEERS.get(0), "/node/report", "{\"node\":\"b\",\"figures\":{\"disk_free_alarm\":true}}");
         answers(PEERS.get(1), "/node/report", "{\"node\":\"c\",\"figures\":{\"disk_free_alarm\":false}}");
-        Answer ofB = handle(List.of("healthchecks", "node", "b"));
+        HandlerResponse ofB = handle(List.of("healthchecks", "node", "b"));
         assertThat(ofB.status()).isEqualTo(503);
         assertThat(ofB.body().toString()).contains("disk space").doesNotContain("memory");
         assertThat(handle(List.of("healthchecks", "node", "c")).status()).isEqualTo(200);
@@ -332,14 +332,14 @@ class PeersTest {
         assertThat(handle(List.of("healthchecks", "node", "c")).status()).isEqualTo(503);
     }
 
-    private Answer health(String check) {
+    private HandlerResponse health(String check) {
         return handle(List.of("health", "checks", check));
     }
 
-    private Answer handle(List<String> path) {
-        ControlScope scope = scope();
+    private HandlerResponse handle(List<String> path) {
+        ControlContext scope = scope();
         Routes routes = new Routes();
-        new HealthResource(new Resources(new Running(scope), peers, null), clock).addTo(routes);
+        new HealthResource(new ResourceContext(new Running(scope), peers, null), clock).addTo(routes);
         Routes.Match match = routes.find("GET", path);
         return match.handler()
                 .handle(new ControlRequest(
@@ -352,7 +352,7 @@ class PeersTest {
                         new RequestMemory(new MessagePool(() -> 0).share(MessagePool.Use.REQUESTS))));
     }
 
-    private record Running(ControlScope scope) implements NodeControl {
+    private record Running(ControlContext scope) implements NodeControl {
         @Override
         public String state() {
             return "running";
@@ -365,7 +365,7 @@ class PeersTest {
         public void stopBroker() {}
 
         @Override
-        public SetAside setAside() {
+        public SetAsideStore setAside() {
             throw new UnsupportedOperationException();
         }
 

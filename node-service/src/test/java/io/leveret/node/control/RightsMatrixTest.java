@@ -1,6 +1,6 @@
 package io.leveret.node.control;
 
-import static io.leveret.node.ControlFixture.expect;
+import static io.leveret.node.server.ControlFixture.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.AMQP;
@@ -9,8 +9,8 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.Method;
 import com.rabbitmq.client.ShutdownSignalException;
-import io.leveret.node.ControlFixture;
-import io.leveret.node.ControlFixture.Reply;
+import io.leveret.node.server.ControlFixture;
+import io.leveret.node.server.ControlFixture.Reply;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

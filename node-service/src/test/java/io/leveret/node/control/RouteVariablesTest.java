@@ -2,7 +2,7 @@ package io.leveret.node.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.node.ControlFixture;
+import io.leveret.node.server.ControlFixture;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

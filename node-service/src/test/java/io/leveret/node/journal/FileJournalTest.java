@@ -41,9 +41,9 @@ class FileJournalTest {
     }
 
     /** Passes each request of the journal to the owner of the stream. */
-    private record ByStream(Map<Long, StreamOwner> owners) implements ReleaseOwner {
+    private record ByStream(Map<Long, StreamOwner> owners) implements ReclaimHandler {
         @Override
-        public void release(Release release) {
+        public void release(ReclaimRequest release) {
             owners.get(release.stream()).release(release);
         }
 

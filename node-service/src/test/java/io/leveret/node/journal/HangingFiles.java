@@ -1,6 +1,6 @@
 package io.leveret.node.journal;
 
-import io.leveret.node.runtime.DiskDeadline;
+import io.leveret.node.runtime.DiskStallDetector;
 import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.NodeClock;
 import java.io.IOException;
@@ -21,7 +21,7 @@ public final class HangingFiles implements FileStorage {
     public record Disk(HangingFiles files, FileJournal journal) {}
 
     public static Disk open(
-            Path folder, JournalSettings settings, NodeClock clock, FaultHandler faults, DiskDeadline deadline)
+            Path folder, JournalSettings settings, NodeClock clock, FaultHandler faults, DiskStallDetector deadline)
             throws IOException {
         HangingFiles files = new HangingFiles(new DiskStorage(folder, 16));
         return new Disk(files, FileJournal.open(new TimedStorage(files, deadline), settings, clock, faults));

@@ -19,7 +19,7 @@ final class JournalBenchmark {
 
     private JournalBenchmark() {}
 
-    private static final class Queue implements ReleaseOwner {
+    private static final class Queue implements ReclaimHandler {
         final ConcurrentLinkedQueue<Runnable> inbox = new ConcurrentLinkedQueue<>();
         final long[] ring;
         long head;
@@ -31,7 +31,7 @@ final class JournalBenchmark {
         }
 
         @Override
-        public void release(Release release) {
+        public void release(ReclaimRequest release) {
             inbox.add(() -> {
                 long[] live = new long[(int) (tail - head)];
                 int count = 0;

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ManifestTest {
     private static final int LARGE = 16 << 20;
-    private static final int SOME_PIECES = 7 * CheckpointPieces.PIECE_BYTES / 2;
+    private static final int SOME_PIECES = 7 * CheckpointAppender.PIECE_BYTES / 2;
     private static final String NAME = "manifest-0000000000000001";
 
     @TempDir

@@ -13,10 +13,10 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * A simple owner of streams. It publishes and settles numbered messages, and implements {@link ReleaseOwner} and {@link
+ * A simple owner of streams. It publishes and settles numbered messages, and implements {@link ReclaimHandler} and {@link
  * RecoveryVisitor} as a queue does. Each body is derived from its stream and id, so that it can be checked.
  */
-final class StreamOwner implements ReleaseOwner, RecoveryVisitor {
+final class StreamOwner implements ReclaimHandler, RecoveryVisitor {
     static final int PUBLISHED = 1;
     static final int SETTLED = 2;
     private static final byte[] NOTHING = {};
@@ -32,7 +32,7 @@ final class StreamOwner implements ReleaseOwner, RecoveryVisitor {
     /** The stream whose state the owner has lost and waits for; 0 for none. */
     long forgotten;
 
-    private final List<Release> postponed = new ArrayList<>();
+    private final List<ReclaimRequest> postponed = new ArrayList<>();
     /** Settles of messages that recovery did not show before. */
     long strays;
 
@@ -111,10 +111,10 @@ final class StreamOwner implements ReleaseOwner, RecoveryVisitor {
         return (mixed ^ mixed >>> 29) * 0x94D049BB133111EBL;
     }
 
-    // ---- ReleaseOwner
+    // ---- ReclaimHandler
 
     @Override
-    public void release(Release release) {
+    public void release(ReclaimRequest release) {
         inbox.add(() -> {
             if (release.stream() == forgotten) {
                 postponed.add(release);

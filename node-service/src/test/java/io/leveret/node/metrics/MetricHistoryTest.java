@@ -61,7 +61,7 @@ class MetricHistoryTest {
 
     @Test
     void aCounterThatFoundNoRoomIsUnknown() {
-        rates = new Rates(new Readings(clock, 1), clock, Map.of());
+        rates = new Rates(new MetricSampleStore(clock, 1), clock, Map.of());
         read(10_000, 1, 2, 3);
         assertThat(past().rates("publish")).containsOnlyNulls();
     }

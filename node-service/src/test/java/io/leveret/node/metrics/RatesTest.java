@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class RatesTest {
     private final ManualExecutor clock = new ManualExecutor();
-    private final Rates rates = new Rates(new Readings(clock, 3), clock, Map.of());
+    private final Rates rates = new Rates(new MetricSampleStore(clock, 3), clock, Map.of());
 
     private double look(String object, long value) {
         return rates.counter(Window.Figures.MESSAGE_RATES, object, "publish", value)

@@ -2,7 +2,7 @@ package io.leveret.node.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.node.metrics.Series.Room;
+import io.leveret.node.metrics.Series.GrowthPolicy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -11,7 +11,7 @@ class SeriesTest {
     private final Series series = new Series(0);
 
     /** Each value is its own time. */
-    private void count(long from, long to, long every, Room room) {
+    private void count(long from, long to, long every, GrowthPolicy room) {
         for (long time = from + every; time <= to; time += every) {
             series.add(time - every, time, time, room);
         }
@@ -20,7 +20,7 @@ class SeriesTest {
     @ParameterizedTest
     @CsvSource({"2000", "3400", "5000", "5050"})
     void anHourIsKeptHoweverOftenTheFigureIsRead(long every) {
-        count(0, 7_200_000, every, Room.GROW);
+        count(0, 7_200_000, every, GrowthPolicy.GROW);
         for (long time = 3_600_000; time <= 7_200_000; time += 1_000) {
             assertThat(series.at(time)).isBetween(time - (time > 6_610_000 ? 10_000 : 60_000), time);
         }
@@ -29,15 +29,15 @@ class SeriesTest {
 
     @Test
     void whatDoesNotChangeTakesNoRoom() {
-        series.add(0, 3_000, 0, Room.GROW);
+        series.add(0, 3_000, 0, GrowthPolicy.GROW);
         assertThat(series.room()).isZero();
         assertThat(series.at(2_000)).isZero();
     }
 
     @Test
     void aSeriesThatGivesMemoryBackKnowsWhatItHasForgotten() {
-        count(0, 300_000, 5_000, Room.GROW);
-        count(300_000, 400_000, 5_000, Room.SHRINK);
+        count(0, 300_000, 5_000, GrowthPolicy.GROW);
+        count(300_000, 400_000, 5_000, GrowthPolicy.SHRINK);
         assertThat(series.room()).isEqualTo(4);
         assertThat(series.forgottenUntil()).isEqualTo(385_000);
         assertThat(series.at(390_000)).isEqualTo(390_000);
@@ -46,7 +46,7 @@ class SeriesTest {
 
     @Test
     void aSeriesWithoutRoomHasTheLastValue() {
-        count(0, 20_000, 5_000, Room.KEEP);
+        count(0, 20_000, 5_000, GrowthPolicy.KEEP);
         assertThat(series.room()).isZero();
         assertThat(series.at(20_000)).isEqualTo(20_000);
     }

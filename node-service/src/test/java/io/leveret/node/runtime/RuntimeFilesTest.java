@@ -41,19 +41,19 @@ class RuntimeFilesTest {
     @Test
     void aFolderCanBeLockedOnlyOnceAtATime() throws Exception {
         Path data = folder.resolve("data/node");
-        FolderLock lock = FolderLock.take(data);
-        assertThatThrownBy(() -> FolderLock.take(data))
+        DirectoryLock lock = DirectoryLock.take(data);
+        assertThatThrownBy(() -> DirectoryLock.take(data))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("locked by another node");
         lock.close();
-        FolderLock.take(data).close();
+        DirectoryLock.take(data).close();
     }
 
     @Test
     void theDiskAlarmStartsBelowTheLimitAndEndsATenthAboveIt() {
         long[] free = {1000};
         List<String> heard = new ArrayList<>();
-        ResourceWatch watch = new ResourceWatch(() -> free[0], 500);
+        DiskSpaceMonitor watch = new DiskSpaceMonitor(() -> free[0], 500);
         watch.addListener((isLow, bytes) -> heard.add(isLow + " " + bytes));
         for (long now : new long[] {1000, 500, 499, 10, 520, 549, 550, 1000}) {
             free[0] = now;
@@ -68,7 +68,7 @@ class RuntimeFilesTest {
     @Test
     void theAlarmKeepsItsStateIfTheDiskCannotBeRead() {
         boolean[] isBroken = {false};
-        ResourceWatch watch = new ResourceWatch(
+        DiskSpaceMonitor watch = new DiskSpaceMonitor(
                 () -> {
                     if (isBroken[0]) {
                         throw new IOException("stale handle");

@@ -75,7 +75,7 @@ class WorkerTest {
 
     @Test
     void threadsAreNamedDaemons() {
-        NamedThreads threads = new NamedThreads("probe");
+        NamedThreadFactory threads = new NamedThreadFactory("probe");
         Thread first = threads.newThread(() -> {});
         assertThat(first.getName()).isEqualTo("leveret-probe-1");
         assertThat(first.isDaemon()).isTrue();

@@ -84,7 +84,7 @@ class BrokenLineTest {
                     291),
             new Line(
                     "settled transient messages are not named",
-                    CORE + "LastingRecords.java",
+                    CORE + "JournalRecordFilter.java",
                     "return settled.isEmpty() ? null : new ReplicaRecord.SettledTransients(settled);",
                     "return null;",
                     37),
@@ -127,7 +127,7 @@ class BrokenLineTest {
             new Line(
                     "a merged message stays unknown",
                     CORE + "ReplicaState.java",
-                    "        learn(entry, RunSet.of(copy.id()));\n",
+                    "        learn(entry, IdRangeSet.of(copy.id()));\n",
                     "",
                     41),
             new Line(
@@ -194,14 +194,14 @@ class BrokenLineTest {
                     3),
             new Line(
                     "messages expire too early",
-                    "broker/queue/MessageRemoval.java",
+                    "broker/queue/MessageRemover.java",
                     "                && ready.deadline() <= clock.currentTimeMillis()\n"
                             + "                && !(isBeforeDelivery",
                     "                && !(isBeforeDelivery",
                     18),
             new Line(
                     "one message too many is dropped",
-                    "broker/queue/MessageRemoval.java",
+                    "broker/queue/MessageRemover.java",
                     "!settings.allows(ready.count(), ready.bytes())",
                     "!settings.allows(ready.count() + 1, ready.bytes())",
                     5));
@@ -226,7 +226,7 @@ class BrokenLineTest {
             new Line("a removed replica stays in the journal", DISK, "            journal.drop(stream);\n", "", 1),
             new Line(
                     "the publish of a settled message that had left memory is forgotten",
-                    CORE + "LastingRecords.java",
+                    CORE + "JournalRecordFilter.java",
                     "        if (!paged.isEmpty()) {",
                     "        if (paged.size() > 1_000_000) {",
                     206));
@@ -235,7 +235,7 @@ class BrokenLineTest {
     private static final List<Line> SITE_LINES = List.of(
             new Line(
                     "a passive queue accepts publishes",
-                    CORE + "ServedQueue.java",
+                    CORE + "LeaderDriver.java",
                     "core.refuse(message);",
                     "core.received(message);",
                     1),
@@ -247,19 +247,19 @@ class BrokenLineTest {
                     3),
             new Line(
                     "a merge at the passive side goes unnoticed",
-                    CORE + "CopyIntake.java",
+                    CORE + "QueueCopySink.java",
                     "isBroken |= !isApplying &&",
                     "isBroken |= false &&",
                     283),
             new Line(
                     "a merged message is not sent",
-                    CORE + "CopyFeed.java",
+                    CORE + "QueueCopySource.java",
                     "            missing.add(merged.copy().id());\n",
                     "",
                     177),
             new Line(
                     "removals count as done while they wait",
-                    CORE + "QueueCopy.java",
+                    CORE + "QueueReplicator.java",
                     "Math.min(addedUntil, removedUntil)",
                     "addedUntil",
                     5));
@@ -267,7 +267,7 @@ class BrokenLineTest {
     private static final List<Line> PAIR_LINES = List.of(
             new Line(
                     "a lost queue counts as deleted",
-                    "passive/QueueEnds.java",
+                    "passive/QueueTombstones.java",
                     " && isOnPurpose && before.leader() != null",
                     "",
                     2),
@@ -291,13 +291,13 @@ class BrokenLineTest {
                     6),
             new Line(
                     "a queue is deleted before earlier messages arrive",
-                    CORE + "VhostCopy.java",
+                    CORE + "VhostReplicator.java",
                     "isDue || (isShortOfRoom &&",
                     "isDue || (true &&",
                     17),
             new Line(
                     "the lag leaves definitions out",
-                    CORE + "VhostCopy.java",
+                    CORE + "VhostReplicator.java",
                     "definitions.untilMillis(now)",
                     "now",
                     1));

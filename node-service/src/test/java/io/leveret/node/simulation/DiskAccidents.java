@@ -2,13 +2,13 @@ package io.leveret.node.simulation;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.NodeRole;
-import io.leveret.node.broker.message.Origin;
+import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
-import io.leveret.node.cluster.metadata.Retention;
+import io.leveret.node.cluster.metadata.ReplicaRetentionPolicy;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator's accidents with the disks of a {@link SimulatedCluster}. It carries out the verdicts of {@link Retention} as a
+ * An operator's accidents with the disks of a {@link SimulatedCluster}. It carries out the verdicts of {@link ReplicaRetentionPolicy} as a
  * starting node does, and in all runs checks each deletion of a replica against the commands that were applied.
  */
 final class DiskAccidents {
@@ -77,7 +77,7 @@ final class DiskAccidents {
     /** The accident itself has taken these messages from a disk. */
     private void excuse(SimulatedDisk lost, SimulatedDisk kept) {
         for (SimulatedDisk.Stream each : lost.streams()) {
-            Set<Origin> gone = new HashSet<>(lost.origins(each));
+            Set<PublishId> gone = new HashSet<>(lost.origins(each));
             gone.removeAll(kept.origins(each));
             gone.forEach(cluster.ledger(each.incarnation())::damaged);
         }
@@ -104,12 +104,12 @@ final class DiskAccidents {
             return new ClusterCommand.NodeUp(node.name, node.boot, node.store, NodeRole.BROKER, node.damaged);
         }
         boolean isReturning = returning.contains(node.name);
-        Retention retention = new Retention(image, node.name, node.store);
-        List<Retention.Stored> stored = node.disk.streams().stream()
-                .map(each -> new Retention.Stored(
+        ReplicaRetentionPolicy retention = new ReplicaRetentionPolicy(image, node.name, node.store);
+        List<ReplicaRetentionPolicy.StoredReplica> stored = node.disk.streams().stream()
+                .map(each -> new ReplicaRetentionPolicy.StoredReplica(
                         each.generation(), each.incarnation(), SimulatedCluster.QUEUE, messages(node, each)))
                 .toList();
-        Map<Long, Retention.Verdict> verdicts = retention.atStart(stored, isReturning);
+        Map<Long, ReplicaRetentionPolicy.Verdict> verdicts = retention.atStart(stored, isReturning);
         Map<Long, Long> brought = new HashMap<>();
         for (SimulatedDisk.Stream each : node.disk.streams()) {
             switch (verdicts.get(each.generation())) {

@@ -16,13 +16,13 @@ import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.core.Seams;
 import io.leveret.node.cluster.safety.Connectivity;
+import io.leveret.node.cluster.safety.DepartureForecast;
+import io.leveret.node.cluster.safety.DepartureForecast.Departure;
 import io.leveret.node.cluster.safety.DrainForecast;
-import io.leveret.node.cluster.safety.Forecast;
-import io.leveret.node.cluster.safety.Forecast.Departure;
 import io.leveret.node.cluster.safety.PolicyForecast;
 import io.leveret.node.cluster.safety.QueueCondition;
-import io.leveret.node.cluster.safety.QueueVerdicts;
-import io.leveret.node.cluster.safety.Safety;
+import io.leveret.node.cluster.safety.QueueSafetyClassifier;
+import io.leveret.node.cluster.safety.SafetyAnalysis;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -146,8 +146,8 @@ class ForecastSimulationTest {
             Set<MessageId> backlog = backlog();
             boolean wasNacking = isNacking();
             long zonesBefore = zonesOf(queue().nodes());
-            PolicyForecast preview =
-                    PolicyForecast.of(new Safety(image()).of(queue()), new Safety(next).of(queue()), backlog.isEmpty());
+            PolicyForecast preview = PolicyForecast.of(
+                    new SafetyAnalysis(image()).of(queue()), new SafetyAnalysis(next).of(queue()), backlog.isEmpty());
 
             policies.apply(change);
             boolean isNackingAtOnce = isNacking() && !backlog.isEmpty();
@@ -174,7 +174,7 @@ class ForecastSimulationTest {
             outcomes.add(
                     !preview.staysUnsynchronised()
                             ? "policy: in sync"
-                            : new Safety(image()).of(queue()).hasUnsynchronisedMirror()
+                            : new SafetyAnalysis(image()).of(queue()).hasUnsynchronisedMirror()
                                     ? "policy: stays unsynchronised"
                                     : "policy: in sync, despite a warning");
         }
@@ -199,7 +199,7 @@ class ForecastSimulationTest {
 
         private void takeNodesAway() {
             QueuePlacement before = queue();
-            QueueCondition condition = new Safety(image()).of(before);
+            QueueCondition condition = new SafetyAnalysis(image()).of(before);
             Set<MessageId> backlog = backlog();
             String zone = zoneRandom.nextBoolean() ? image().zone(before.leader()) : null;
             List<SimulatedNode> going = new ArrayList<>(cluster.nodes.stream()
@@ -210,12 +210,12 @@ class ForecastSimulationTest {
                     .toList());
             List<NodeName> names = going.stream().map(each -> each.name).toList();
             Departure departure = cluster.random.nextInt(3) == 0 ? Departure.STOP : Departure.LOSS;
-            Forecast forecast = new Forecast(image(), departure, names);
+            DepartureForecast forecast = new DepartureForecast(image(), departure, names);
             Effect predicted = forecast.effectOn(condition);
             boolean isCritical = !forecast.mirrorCritical().isEmpty();
-            SafetyView verdict = new QueueVerdicts(
+            SafetyView verdict = new QueueSafetyClassifier(
                             image(), Connectivity.COMPLETE, image().nodes().keySet(), true)
-                    .of(condition, QueueVerdicts.LeaderState.SERVING);
+                    .of(condition, QueueSafetyClassifier.LeaderState.SERVING);
             if (before.inSync().equals(before.nodes()) && !names.containsAll(before.nodes())) {
                 assertThat(predicted).as("with all mirrors in sync").isIn(Effect.NONE, Effect.FAILS_OVER, Effect.NACKS);
                 assertThat(isCritical).isFalse();
@@ -265,7 +265,7 @@ class ForecastSimulationTest {
             if (missing.isEmpty()) {
                 return isNacking ? Effect.NACKS : Effect.NONE;
             }
-            assertThat(new Safety(image()).incomplete()).isNotEmpty();
+            assertThat(new SafetyAnalysis(image()).incomplete()).isNotEmpty();
             outcomes.add("count: "
                     + (estimate == 0
                             ? "unknown"

@@ -1,10 +1,10 @@
 package io.leveret.node.simulation;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.Origin;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.QueueEvent;
+import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.cluster.metadata.Promotion;
 import io.leveret.node.cluster.replication.core.ChannelKey;
 import io.leveret.node.cluster.replication.core.ReplicaRecord;
@@ -30,47 +30,47 @@ final class Ledger {
 
     private record Lossy(long epoch, Promotion.Kind kind) {}
 
-    private record Settle(MessageId event, Origin message) {}
+    private record Settle(MessageId event, PublishId message) {}
 
     private final boolean isDurable;
     private final Map<MessageId, byte[]> events = new HashMap<>();
-    private final Map<MessageId, Origin> messages = new HashMap<>();
-    private final Map<Origin, List<MessageId>> ids = new HashMap<>();
-    private final Map<Origin, Confirm> answers = new HashMap<>();
-    private final Map<Origin, Confirm> confirmed = new LinkedHashMap<>();
+    private final Map<MessageId, PublishId> messages = new HashMap<>();
+    private final Map<PublishId, List<MessageId>> ids = new HashMap<>();
+    private final Map<PublishId, Confirm> answers = new HashMap<>();
+    private final Map<PublishId, Confirm> confirmed = new LinkedHashMap<>();
     /** By message: the epoch whose leader answered the commit of the transaction with its ack. */
-    private final Map<Origin, Long> ackAnswered = new HashMap<>();
+    private final Map<PublishId, Long> ackAnswered = new HashMap<>();
 
-    private final Map<Origin, Long> answerEpochs = new HashMap<>();
-    private final Set<Origin> refused = new HashSet<>();
-    private final Set<Origin> acked = new HashSet<>();
+    private final Map<PublishId, Long> answerEpochs = new HashMap<>();
+    private final Set<PublishId> refused = new HashSet<>();
+    private final Set<PublishId> acked = new HashSet<>();
     /** By message that a leader dropped by itself: the events that did so. */
-    private final Map<Origin, List<MessageId>> dropped = new HashMap<>();
+    private final Map<PublishId, List<MessageId>> dropped = new HashMap<>();
 
     /** Dropped according to a replica that is gone, so that the last leader need not know of it. */
-    private final Set<Origin> droppedEarlier = new HashSet<>();
+    private final Set<PublishId> droppedEarlier = new HashSet<>();
 
-    private final RunSet expired = new RunSet();
+    private final IdRangeSet expired = new IdRangeSet();
     private final List<MessageId> purges = new ArrayList<>();
     /** Messages whose record was damaged on some disk. */
-    private final Set<Origin> damaged = new HashSet<>();
+    private final Set<PublishId> damaged = new HashSet<>();
 
     private final List<Lossy> lossy = new ArrayList<>();
-    private final Map<Long, List<Origin>> confirmedWhenRecovered = new HashMap<>();
+    private final Map<Long, List<PublishId>> confirmedWhenRecovered = new HashMap<>();
     private List<Settle> uncommitted = new ArrayList<>();
     private List<Settle> notOnDisk = new ArrayList<>();
     /** By message: the epoch in which its ack was committed, and that in which it was on every needed disk. */
-    private final Map<Origin, Long> ackCommitted = new HashMap<>();
+    private final Map<PublishId, Long> ackCommitted = new HashMap<>();
 
-    private final Map<Origin, Long> ackOnDisk = new HashMap<>();
+    private final Map<PublishId, Long> ackOnDisk = new HashMap<>();
     private boolean isSetBack;
     private boolean hasThawed;
     private boolean isBackAfterThaw;
-    private final Map<Origin, List<Long>> deliveries = new HashMap<>();
+    private final Map<PublishId, List<Long>> deliveries = new HashMap<>();
     private final Map<ChannelKey, Long> highestDelivered = new HashMap<>();
 
     /** By publish of a dead letter: the origin of the dead letter, which names its message. */
-    private final Map<Origin, Origin> named = new HashMap<>();
+    private final Map<PublishId, PublishId> named = new HashMap<>();
     /** By message that was settled as a dead letter: the events that did so. */
     private final Map<MessageId, List<MessageId>> deadLetters = new HashMap<>();
     /** The messages that were settled as duplicates. */
@@ -78,7 +78,7 @@ final class Ledger {
     /** Known only as copies of transient messages. */
     private final Set<MessageId> transientDuplicates = new HashSet<>();
     /** Known only from another replica, which does not tell whose publishes they were. */
-    private final RunSet settledElsewhere = new RunSet();
+    private final IdRangeSet settledElsewhere = new IdRangeSet();
 
     /**
      * Whether messages must be delivered in order. In a source of dead letters they need not be, because dead letters
@@ -89,9 +89,9 @@ final class Ledger {
      * Whether the source of a dead letter has lost events that were on disk. Then it may send a dead letter again that
      * it had settled.
      */
-    private final Predicate<Origin> hasLossySource;
+    private final Predicate<PublishId> hasLossySource;
 
-    Ledger(boolean isDurable, boolean isInOrder, Predicate<Origin> hasLossySource) {
+    Ledger(boolean isDurable, boolean isInOrder, Predicate<PublishId> hasLossySource) {
         this.hasLossySource = hasLossySource;
         this.isInOrder = isInOrder;
         this.isDurable = isDurable;
@@ -128,7 +128,7 @@ final class Ledger {
         switch (promotion.kind()) {
             case RECOVERED, UNCLEAN, FORCED -> {
                 lossy.add(new Lossy(promotion.epoch(), promotion.kind()));
-                List<Origin> persistent = new ArrayList<>();
+                List<PublishId> persistent = new ArrayList<>();
                 confirmed.forEach((message, confirm) -> {
                     if (confirm.isPersistent()) {
                         persistent.add(message);
@@ -141,7 +141,7 @@ final class Ledger {
     }
 
     /** The record of a message became unreadable on a disk. Nothing else may be lost by that. */
-    void damaged(Origin message) {
+    void damaged(PublishId message) {
         damaged.add(message);
     }
 
@@ -186,17 +186,17 @@ final class Ledger {
         }
     }
 
-    boolean isAnswered(Origin publish) {
+    boolean isAnswered(PublishId publish) {
         return confirmed.containsKey(publish) || refused.contains(publish);
     }
 
     /** Not every event of this kind is journalled or streamed. */
-    void transientDuplicates(RunSet ids) {
+    void transientDuplicates(IdRangeSet ids) {
         forEach(ids, transientDuplicates::add);
     }
 
     /** A leader purged the queue. */
-    void purged(MessageId event, RunSet purged) {
+    void purged(MessageId event, IdRangeSet purged) {
         if (!purges.contains(event)) {
             purges.add(event);
             forEach(purged, id -> drop(id, event));
@@ -207,7 +207,7 @@ final class Ledger {
         switch (settled.why()) {
             case ACKED, REJECTED ->
                 forEach(settled.ids(), id -> {
-                    Origin message = messages.get(id);
+                    PublishId message = messages.get(id);
                     if (message != null) {
                         acked.add(message);
                         uncommitted.add(new Settle(event, message));
@@ -228,13 +228,13 @@ final class Ledger {
     }
 
     private void drop(MessageId id, MessageId event) {
-        Origin message = messages.get(id);
+        PublishId message = messages.get(id);
         if (message != null) {
             dropped.computeIfAbsent(message, each -> new ArrayList<>()).add(event);
         }
     }
 
-    private static void forEach(RunSet runs, java.util.function.Consumer<MessageId> visitor) {
+    private static void forEach(IdRangeSet runs, java.util.function.Consumer<MessageId> visitor) {
         for (int run = 0; run < runs.runCount(); run++) {
             for (long index = runs.firstIndex(run); index <= runs.lastIndex(run); index++) {
                 visitor.accept(new MessageId(runs.epoch(run), index));
@@ -300,7 +300,7 @@ final class Ledger {
      */
     void refusing(ChannelKey channel, long from, long to, @Nullable ReplicaState state) {
         for (long number = from; number <= to; number++) {
-            Origin message = origin(channel, number);
+            PublishId message = origin(channel, number);
             refused.add(message);
             if (message.isDeadLetter() && hasLossySource.test(message)) {
                 continue;
@@ -317,7 +317,7 @@ final class Ledger {
 
     /** An origin confirms or refuses a publish to its client. */
     void answered(ChannelKey channel, long number, boolean isPersistent, boolean isConfirmed) {
-        Origin message = origin(channel, number);
+        PublishId message = origin(channel, number);
         if (isConfirmed) {
             Confirm answer = answers.get(message);
             if (answer == null) {
@@ -330,7 +330,7 @@ final class Ledger {
     }
 
     /** An origin tells its client that a transaction is committed. */
-    void committed(ChannelKey channel, long number, List<Origin> messages) {
+    void committed(ChannelKey channel, long number, List<PublishId> messages) {
         Long epoch = answerEpochs.get(origin(channel, number));
         if (epoch == null) {
             throw new Violation("I5 " + channel + " " + number + " committed acks, and no leader did");
@@ -338,14 +338,14 @@ final class Ledger {
         messages.forEach(each -> ackAnswered.putIfAbsent(each, epoch));
     }
 
-    private Origin origin(ChannelKey channel, long number) {
-        Origin publish = new Origin(channel.node(), channel.boot(), channel.channel(), number);
+    private PublishId origin(ChannelKey channel, long number) {
+        PublishId publish = new PublishId(channel.node(), channel.boot(), channel.channel(), number);
         return named.getOrDefault(publish, publish);
     }
 
     /** The publish carries a dead letter. */
-    void named(ChannelKey channel, long number, Origin deadLetter) {
-        named.put(new Origin(channel.node(), channel.boot(), channel.channel(), number), deadLetter);
+    void named(ChannelKey channel, long number, PublishId deadLetter) {
+        named.put(new PublishId(channel.node(), channel.boot(), channel.channel(), number), deadLetter);
     }
 
     /** Whether no event that was on disk has been lost. */
@@ -367,7 +367,7 @@ final class Ledger {
      * come only once. After a recovery it may come twice, marked as redelivered, because one leader sent it again
      * before the other had committed it.
      */
-    void checkDeadLetter(Origin deadLetter, ReplicaState leader) {
+    void checkDeadLetter(PublishId deadLetter, ReplicaState leader) {
         List<MessageId> here = ids.getOrDefault(deadLetter, List.of()).stream()
                 .filter(id -> Seams.knows(leader, id) && !duplicates.contains(id))
                 .toList();
@@ -381,7 +381,7 @@ final class Ledger {
 
     /** A leader delivers a message. */
     void delivered(long epoch, Message message, boolean isRedelivered) {
-        Origin origin = message.origin();
+        PublishId origin = message.origin();
         List<Long> before = deliveries.computeIfAbsent(origin, each -> new ArrayList<>());
         boolean wasDropped = dropped.containsKey(origin);
         checkAck(epoch, origin, ackOnDisk, wasDropped, Set.of(Promotion.Kind.UNCLEAN, Promotion.Kind.FORCED));
@@ -412,7 +412,7 @@ final class Ledger {
     }
 
     private void checkAck(
-            long epoch, Origin origin, Map<Origin, Long> acks, boolean wasDropped, Set<Promotion.Kind> excuses) {
+            long epoch, PublishId origin, Map<PublishId, Long> acks, boolean wasDropped, Set<Promotion.Kind> excuses) {
         Long acknowledged = acks.get(origin);
         if (acknowledged == null || acknowledged > epoch || wasDropped || damaged.contains(origin)) {
             return;
@@ -438,7 +438,7 @@ final class Ledger {
     }
 
     /** A leader that was set back accepts a resend anew. A replica that is promoted before it is in sync may have both ids. */
-    private boolean mayInheritTwice(Origin message, Lossy promotion) {
+    private boolean mayInheritTwice(PublishId message, Lossy promotion) {
         return isSetBack
                 && promotion.kind() != Promotion.Kind.RECOVERED
                 && ids.get(message).stream()
@@ -447,7 +447,7 @@ final class Ledger {
                         > 1;
     }
 
-    private boolean isHeld(Origin message, ReplicaState state) {
+    private boolean isHeld(PublishId message, ReplicaState state) {
         for (MessageId id : ids.getOrDefault(message, List.of())) {
             if (state.queue().live().contains(id)) {
                 return true;
@@ -479,13 +479,13 @@ final class Ledger {
      * if no earlier promotion lost messages.
      */
     void checkRecovered(int node, long epoch, ReplicaState state) {
-        List<Origin> wanted = confirmedWhenRecovered.getOrDefault(epoch, List.of());
+        List<PublishId> wanted = confirmedWhenRecovered.getOrDefault(epoch, List.of());
         boolean isTold =
                 lossy.stream().allMatch(each -> each.kind() == Promotion.Kind.RECOVERED || each.epoch() > epoch);
         if (!isTold || !purges.isEmpty()) {
             return;
         }
-        for (Origin message : wanted) {
+        for (PublishId message : wanted) {
             boolean isGone = acked.contains(message) || dropped.containsKey(message) || damaged.contains(message);
             if (!isGone && !isHeld(message, state)) {
                 throw new Violation("I1 recovered leader " + node + " lacks confirmed persistent " + message);
@@ -523,7 +523,7 @@ final class Ledger {
     }
 
     /** Whether the message has expired, or some leader dropped or purged it and the last leader knows of it. */
-    private boolean isDropped(Origin message, ReplicaState leader) {
+    private boolean isDropped(PublishId message, ReplicaState leader) {
         boolean isGone = dropped.containsKey(message);
         for (MessageId id : ids.getOrDefault(message, List.of())) {
             // A purge also settles messages that its leader did not have.

@@ -1,14 +1,14 @@
 package io.leveret.node.simulation;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.MessagePropertiesBuilder;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.LiveMessage;
-import io.leveret.node.broker.queue.LiveMessages;
-import io.leveret.node.broker.queue.QueueEvent;
 import io.leveret.node.broker.queue.QueueSettings;
+import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.broker.queue.core.LiveMessages;
+import io.leveret.node.broker.queue.core.QueueEvent;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -92,7 +92,7 @@ final class Limits {
         }
     }
 
-    private static List<LiveMessage> held(SimulatedReplica leader, RunSet ids) {
+    private static List<LiveMessage> held(SimulatedReplica leader, IdRangeSet ids) {
         LiveMessages live = leader.state.queue().live();
         List<LiveMessage> held = new ArrayList<>();
         live.forEach(each -> {

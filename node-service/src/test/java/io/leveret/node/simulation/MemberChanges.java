@@ -3,7 +3,7 @@ package io.leveret.node.simulation;
 import io.leveret.model.NodeName;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.safety.OnlyCopy;
+import io.leveret.node.cluster.safety.AtRiskQueue;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,7 +85,7 @@ final class MemberChanges {
             return false;
         }
         if (command instanceof ClusterCommand.LeaveCluster
-                || OnlyCopy.of(image, node).isEmpty()) {
+                || AtRiskQueue.of(image, node).isEmpty()) {
             return true;
         }
         boolean isForced = cluster.random.nextInt(5) == 0;

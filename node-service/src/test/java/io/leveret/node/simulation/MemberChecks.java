@@ -1,7 +1,7 @@
 package io.leveret.node.simulation;
 
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.Origin;
+import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.Promotion;
@@ -166,7 +166,7 @@ final class MemberChecks {
     }
 
     /** Whether the process that would send the publish again has ended. */
-    private boolean isGone(Origin publish) {
+    private boolean isGone(PublishId publish) {
         return publish.isDeadLetter()
                 || !cluster.node(publish.node()).isAlive
                 || cluster.node(publish.node()).boot != publish.boot();

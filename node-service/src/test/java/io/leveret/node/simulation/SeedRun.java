@@ -1,7 +1,7 @@
 package io.leveret.node.simulation;
 
 import io.leveret.node.cluster.replication.core.Seams;
-import io.leveret.node.passive.SimulatedPair;
+import io.leveret.node.crosscluster.SimulatedPair;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.leveret.node.simulation;
 
+import io.leveret.node.broker.message.IdRangeSet;
+import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.Origin;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.message.RunSetBuilder;
+import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.cluster.replication.core.ChannelKey;
@@ -51,7 +51,7 @@ final class SimulatedClient {
         final long queue;
         final OriginCore core;
         final Map<Long, Boolean> persistent = new LinkedHashMap<>();
-        final Map<Long, List<Origin>> committing = new LinkedHashMap<>();
+        final Map<Long, List<PublishId>> committing = new LinkedHashMap<>();
         final @Nullable Publisher deadLetters;
         long next = 1;
         boolean isClosing;
@@ -87,7 +87,7 @@ final class SimulatedClient {
                 node.cluster.deadLetters.answered(node, deadLetters, number, isConfirmed);
                 return;
             }
-            List<Origin> acked = committing.remove(number);
+            List<PublishId> acked = committing.remove(number);
             if (acked != null) {
                 if (queue == incarnation && isConfirmed) {
                     node.cluster.ledger(queue).committed(key, number, acked);
@@ -135,7 +135,7 @@ final class SimulatedClient {
         channel.core.publish(number, message, isResent, 0);
     }
 
-    void deadLettersSettled(Publisher deadLetters, MessageId floor, RunSet settledDeadLetters) {
+    void deadLettersSettled(Publisher deadLetters, MessageId floor, IdRangeSet settledDeadLetters) {
         Channel channel = channels.get(keyOf(deadLetters));
         if (channel != null) {
             channel.core.deadLettersSettled(floor, settledDeadLetters);
@@ -368,8 +368,8 @@ final class SimulatedClient {
         if (!hasDeliveries || !node.isReady || unanswered() >= UNANSWERED_MAX || random.nextInt(3) != 0) {
             return false;
         }
-        RunSetBuilder ids = new RunSetBuilder();
-        List<Origin> acked = new ArrayList<>();
+        IdRangeSetBuilder ids = new IdRangeSetBuilder();
+        List<PublishId> acked = new ArrayList<>();
         List<SimulatedConsumer.Deliver> taken = new ArrayList<>(orphans);
         orphans.clear();
         long to = settled;

@@ -224,8 +224,8 @@ final class SimulatedCluster {
         return evictions == null ? 1 : inSyncMin;
     }
 
-    PlannedMove.Times moveTimes() {
-        return new PlannedMove.Times(20 * STEP_NANOS, 300 * STEP_NANOS);
+    PlannedMove.Timeouts moveTimes() {
+        return new PlannedMove.Timeouts(20 * STEP_NANOS, 300 * STEP_NANOS);
     }
 
     long now() {

@@ -2,11 +2,11 @@ package io.leveret.node.simulation;
 
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.Origin;
-import io.leveret.node.broker.queue.LeaderSubscription;
+import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.broker.queue.SubscriptionOptions;
+import io.leveret.node.broker.queue.core.LeaderSubscription;
 import io.leveret.node.cluster.replication.core.ChannelKey;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.Arrays;
@@ -27,7 +27,7 @@ final class SimulatedConsumer {
     record Close(long incarnation) {}
 
     /** Sent by the leader to the client. */
-    record Deliver(long incarnation, long epoch, long session, long number, MessageId id, Origin origin) {}
+    record Deliver(long incarnation, long epoch, long session, long number, MessageId id, PublishId origin) {}
 
     /** Sent by the leader to the client: it has no such session. */
     record Ended(long session) {}
@@ -107,7 +107,7 @@ final class SimulatedConsumer {
         }
 
         private void checkContent(Message message) {
-            Origin origin = message.origin();
+            PublishId origin = message.origin();
             ChannelKey channel = new ChannelKey(origin.node(), origin.boot(), origin.channel());
             if (!origin.isDeadLetter()
                     && !Arrays.equals(

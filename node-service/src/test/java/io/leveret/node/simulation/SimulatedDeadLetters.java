@@ -5,11 +5,10 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.VhostDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.InMemoryDefinitions;
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.Origin;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.DeadLetterSink;
+import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.DeadLetterSource;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.queue.QueueCounts;
@@ -20,6 +19,7 @@ import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.broker.queue.SubscriptionOptions;
+import io.leveret.node.broker.queue.core.DeadLetterSink;
 import io.leveret.node.broker.vhost.DeadLetterRouter;
 import io.leveret.node.broker.vhost.LocalReplies;
 import io.leveret.node.broker.vhost.TestPublishing;
@@ -181,7 +181,7 @@ final class SimulatedDeadLetters {
         if (sent.isLossless() && got.isLossless()) {
             source.coverage.deadLettersChecked += deadLetters.size();
             for (MessageId each : deadLetters) {
-                got.checkDeadLetter(Origin.ofDeadLetter(from.stream.incarnation(), each), to.state);
+                got.checkDeadLetter(PublishId.ofDeadLetter(from.stream.incarnation(), each), to.state);
             }
         }
         source.coverage.deadLettersKnown += Seams.deadLettersKnown(to.state, from.stream.incarnation());
@@ -235,7 +235,7 @@ final class SimulatedDeadLetters {
         }
 
         @Override
-        public void deadLettersSettled(Publisher publisher, MessageId floor, RunSet deadLetters) {
+        public void deadLettersSettled(Publisher publisher, MessageId floor, IdRangeSet deadLetters) {
             there(client -> client.deadLettersSettled(publisher, floor, deadLetters));
         }
 
@@ -245,7 +245,7 @@ final class SimulatedDeadLetters {
         }
 
         @Override
-        public void settle(Publisher publisher, long number, RunSet ids) {
+        public void settle(Publisher publisher, long number, IdRangeSet ids) {
             throw new UnsupportedOperationException();
         }
 

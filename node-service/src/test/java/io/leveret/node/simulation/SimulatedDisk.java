@@ -1,6 +1,6 @@
 package io.leveret.node.simulation;
 
-import io.leveret.node.broker.message.Origin;
+import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.cluster.replication.core.MessageCopy;
 import io.leveret.node.cluster.replication.core.ReplicaRecordCodec;
 import java.nio.ByteBuffer;
@@ -126,7 +126,7 @@ final class SimulatedDisk {
     }
 
     /** The publishes whose messages were ever written to a replica. */
-    Set<Origin> origins(Stream stream) {
+    Set<PublishId> origins(Stream stream) {
         return records(stream).stream()
                 .map(SimulatedDisk::origin)
                 .filter(Objects::nonNull)
@@ -138,13 +138,13 @@ final class SimulatedDisk {
     }
 
     /** The record of a message becomes unreadable. @return the publish that brought the message */
-    Optional<Origin> damage(Random random) {
-        Map<Origin, Runnable> damages = new LinkedHashMap<>();
+    Optional<PublishId> damage(Random random) {
+        Map<PublishId, Runnable> damages = new LinkedHashMap<>();
         for (Stream each : streams()) {
             List<byte[]> written = streams.get(each).written;
             for (int at = 0; at < written.size(); at++) {
                 int hit = at;
-                Origin origin = origin(written.get(at));
+                PublishId origin = origin(written.get(at));
                 if (origin != null) {
                     damages.put(origin, () -> written.set(hit, new byte[0]));
                 }
@@ -153,7 +153,7 @@ final class SimulatedDisk {
         if (damages.isEmpty()) {
             return Optional.empty();
         }
-        Origin chosen = List.copyOf(damages.keySet()).get(random.nextInt(damages.size()));
+        PublishId chosen = List.copyOf(damages.keySet()).get(random.nextInt(damages.size()));
         damages.get(chosen).run();
         return Optional.of(chosen);
     }
@@ -163,7 +163,7 @@ final class SimulatedDisk {
         return records(stream).stream().anyMatch(record -> record.length == 0);
     }
 
-    private static @Nullable Origin origin(byte[] record) {
+    private static @Nullable PublishId origin(byte[] record) {
         if (record.length == 0) {
             return null;
         }

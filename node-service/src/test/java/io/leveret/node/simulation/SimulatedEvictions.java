@@ -10,7 +10,7 @@ import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.Promotion;
 import io.leveret.node.cluster.metadata.QueuePlacement;
-import io.leveret.node.cluster.placement.SilenceWatch;
+import io.leveret.node.cluster.placement.UnresponsiveNodeDetector;
 import io.leveret.node.cluster.replication.core.MirrorEviction;
 import io.leveret.node.cluster.replication.core.MirrorNodes;
 import java.time.Duration;
@@ -32,7 +32,7 @@ final class SimulatedEvictions {
 
     private final SimulatedCluster cluster;
     private final Random random;
-    private final SilenceWatch silence = new SilenceWatch(Duration.ofSeconds(1));
+    private final UnresponsiveNodeDetector silence = new UnresponsiveNodeDetector(Duration.ofSeconds(1));
     private final Map<List<Long>, MirrorEviction> byProcess = new HashMap<>();
     /** By node number; a node without an entry has no zone. */
     private final Map<Integer, String> zones = new HashMap<>();
@@ -83,11 +83,11 @@ final class SimulatedEvictions {
         }
 
         @Override
-        public Contact probe(int number) {
+        public LinkSample probe(int number) {
             SimulatedNode peer = cluster.node(number);
             boolean responds =
                     peer.isAlive && cluster.network.isOpen(self.index(), peer.index()) && random.nextInt(3) != 0;
-            return new Contact(peer.boot, reads.merge(number, responds ? 1L : 0L, Long::sum), steps, 0, false);
+            return new LinkSample(peer.boot, reads.merge(number, responds ? 1L : 0L, Long::sum), steps, 0, false);
         }
 
         @Override

@@ -8,7 +8,7 @@ import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterEdit;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
-import io.leveret.node.cluster.placement.MirrorPlacement;
+import io.leveret.node.cluster.placement.PlacementPlanner;
 import io.leveret.node.cluster.placement.PlacementStep;
 import io.leveret.node.cluster.placement.PlannedLoads;
 import io.leveret.node.cluster.replication.core.LeaderCore;
@@ -84,11 +84,11 @@ final class SimulatedPolicies {
         throw cluster.noRest();
     }
 
-    /** Does what {@code PlacementSync} does. @return whether the placement waits for a synchronisation */
+    /** Does what {@code PlacementSyncTrigger} does. @return whether the placement waits for a synchronisation */
     private boolean requestSync() {
         ClusterImage image = cluster.metadata.newest();
         QueuePlacement queue = image.placement(SimulatedCluster.QUEUE);
-        if (queue == null || !MirrorPlacement.needsSync(new PlannedLoads(image), queue, policy())) {
+        if (queue == null || !PlacementPlanner.needsSync(new PlannedLoads(image), queue, policy())) {
             return false;
         }
         cluster.nodes.stream()
@@ -122,7 +122,7 @@ final class SimulatedPolicies {
     private @Nullable ClusterCommand nextStep() {
         ClusterImage image = cluster.metadata.newest();
         QueuePlacement queue = image.placement(SimulatedCluster.QUEUE);
-        PlacementStep step = queue == null ? null : MirrorPlacement.next(new PlannedLoads(image), queue, policy());
+        PlacementStep step = queue == null ? null : PlacementPlanner.next(new PlannedLoads(image), queue, policy());
         if (step instanceof PlacementStep.Add add) {
             return new ClusterCommand.AddReplica(List.of(add.of(queue)));
         } else if (step instanceof PlacementStep.Remove remove) {

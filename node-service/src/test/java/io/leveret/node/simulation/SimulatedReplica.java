@@ -1,17 +1,18 @@
 package io.leveret.node.simulation;
 
-import io.leveret.node.broker.definitions.Replication;
+import io.leveret.node.broker.definitions.VhostReplicationState;
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.Origin;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.BodyReader;
-import io.leveret.node.broker.queue.DeadLetterSink;
-import io.leveret.node.broker.queue.DeliveryMemory;
-import io.leveret.node.broker.queue.LiveMessage;
-import io.leveret.node.broker.queue.QueueEnd;
-import io.leveret.node.broker.queue.QueueEvent;
-import io.leveret.node.broker.queue.QueueLeader;
+import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.core.BodyReader;
+import io.leveret.node.broker.queue.core.DeadLetterSink;
+import io.leveret.node.broker.queue.core.DeliveryMemory;
+import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.broker.queue.core.QueueDeletionListener;
+import io.leveret.node.broker.queue.core.QueueEvent;
+import io.leveret.node.broker.queue.core.QueueLeader;
+import io.leveret.node.cluster.replication.LeaderDriver;
 import io.leveret.node.cluster.replication.ReplicaProbe;
 import io.leveret.node.cluster.replication.SharedJournal;
 import io.leveret.node.cluster.replication.core.ChannelKey;
@@ -22,16 +23,15 @@ import io.leveret.node.cluster.replication.core.MessageCopy;
 import io.leveret.node.cluster.replication.core.MetadataProposals;
 import io.leveret.node.cluster.replication.core.MirrorCore;
 import io.leveret.node.cluster.replication.core.MirrorSession;
-import io.leveret.node.cluster.replication.core.NextLeader;
 import io.leveret.node.cluster.replication.core.OriginMessage;
-import io.leveret.node.cluster.replication.core.QueueMode;
 import io.leveret.node.cluster.replication.core.ReplicaMessage;
 import io.leveret.node.cluster.replication.core.ReplicaRecord;
 import io.leveret.node.cluster.replication.core.ReplicaRecordCodec;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
 import io.leveret.node.cluster.replication.core.ReplicaState;
 import io.leveret.node.cluster.replication.core.Seams;
-import io.leveret.node.cluster.replication.core.ServedQueue;
+import io.leveret.node.cluster.replication.core.SuccessorSelector;
+import io.leveret.node.cluster.replication.core.copy.QueueMode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * One replica on one node, from its start to its crash. It runs the production cores over the simulated disk and
  * network.
  */
-final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyReader, QueueEnd {
+final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyReader, QueueDeletionListener {
     final SimulatedNode node;
     final SimulatedDisk.Stream stream;
     final ReplicaState state;
@@ -59,14 +59,14 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     QueueLeader queue;
 
     @Nullable
-    ServedQueue served;
+    LeaderDriver served;
 
     long hello;
     ReplicaSet placement;
     /** The real journal, if the node has one. */
     SharedJournal.@Nullable Stream journal;
 
-    private final NextLeader nextLeader = new NextLeader(this);
+    private final SuccessorSelector nextLeader = new SuccessorSelector(this);
     private int appended;
     private final int recovered;
     private final Map<MirrorSession, List<ReplicaRecord.Event>> outgoing = new LinkedHashMap<>();
@@ -111,7 +111,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
             mirror = null;
         }
         node.cluster.trace(() -> "node " + node.number + " leads " + next.epoch() + ": " + Seams.describe(state));
-        RunSet delivered = Handover.of(state, next).delivered();
+        IdRangeSet delivered = Handover.of(state, next).delivered();
         LeaderCore core = node.cluster.seams.leader(state, next, node.cluster.settings(), this, this);
         leader = core;
         core.copiedWhile(() -> node.cluster.role == SimulatedCluster.Role.SITE);
@@ -134,11 +134,11 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
                         delivered,
                         this),
                 node.cluster.queueSettings);
-        served = new ServedQueue(core, queue, this::readCopies, mode(), node.cluster.moveTimes(), () -> false);
+        served = new LeaderDriver(core, queue, this::readCopies, mode(), node.cluster.moveTimes(), () -> false);
         served.start(false);
     }
 
-    private Replication replication() {
+    private VhostReplicationState replication() {
         return node.cluster.metadata.image(node.applied).definitions().replication(SimulatedCluster.QUEUE.vhost());
     }
 
@@ -296,7 +296,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     }
 
     @Override
-    public void readForMerge(ReplicaMessage.SessionId session, RunSet covered, List<LiveMessage> wanted) {
+    public void readForMerge(ReplicaMessage.SessionId session, IdRangeSet covered, List<LiveMessage> wanted) {
         readCopies(wanted, copies -> {
             if (mirror != null) {
                 mirror.bodiesRead(session, covered, copies);
@@ -353,7 +353,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     }
 
     @Override
-    public void read(List<BodyReader.Request> requests, BodyReader.Completion completion) {
+    public void read(List<BodyReader.Request> requests, BodyReader.BodyCallback completion) {
         if (journal != null) {
             journal.read(requests, completion);
             return;
@@ -368,19 +368,19 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     }
 
     @Override
-    public @Nullable MessageId accept(Message message, @Nullable Origin origin, long floor, boolean isResent) {
+    public @Nullable MessageId accept(Message message, @Nullable PublishId origin, long floor, boolean isResent) {
         checkNotPassive("accepts");
         return queue.publish(message, origin, floor, isResent);
     }
 
     private void checkNotPassive(String act) {
-        if (replication().role() == Replication.Role.PASSIVE) {
+        if (replication().role() == VhostReplicationState.Role.PASSIVE) {
             throw new Violation("I12 a passive queue " + act + " a publish, which must wait at its origin");
         }
     }
 
     @Override
-    public void settle(RunSet ids) {
+    public void settle(IdRangeSet ids) {
         if (queue != null) {
             queue.settle(ids);
         }
@@ -415,7 +415,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
                     >= node.cluster.settings().inSyncMin();
             node.cluster.ledger(stream.incarnation()).refusing(channel, from, to, isEnough ? state : null);
         }
-        node.answer(channel, stream.incarnation(), new OriginMessage.Answered(channel, from, to, isConfirmed));
+        node.answer(channel, stream.incarnation(), new OriginMessage.PublishResult(channel, from, to, isConfirmed));
     }
 
     @Override

@@ -2,21 +2,21 @@ package io.leveret.node.simulation;
 
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.DefinitionChange;
-import io.leveret.node.broker.definitions.Replication;
+import io.leveret.node.broker.definitions.VhostReplicationState;
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
-import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.EpochRanges;
 import io.leveret.node.cluster.metadata.QueuePlacement;
-import io.leveret.node.cluster.replication.core.CopyAnswer;
-import io.leveret.node.cluster.replication.core.CopyCall;
-import io.leveret.node.cluster.replication.core.CopyCodec;
-import io.leveret.node.cluster.replication.core.CopyPart;
 import io.leveret.node.cluster.replication.core.FixedDefinitions;
 import io.leveret.node.cluster.replication.core.Seams;
-import io.leveret.node.cluster.replication.core.VhostCopy;
+import io.leveret.node.cluster.replication.core.copy.MessageFragment;
+import io.leveret.node.cluster.replication.core.copy.QueueCopyCodec;
+import io.leveret.node.cluster.replication.core.copy.QueueCopyRequest;
+import io.leveret.node.cluster.replication.core.copy.QueueCopyResponse;
+import io.leveret.node.cluster.replication.core.copy.VhostReplicator;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,21 +33,21 @@ import org.jspecify.annotations.Nullable;
  * get lost at times. After the faults both must hold the same. Then the passive one is promoted without the latest changes,
  * and the former active one follows it.
  */
-final class SimulatedSites implements VhostCopy.Sites {
+final class SimulatedSites implements VhostReplicator.ClusterAccess {
     private static final VhostName VHOST = SimulatedCluster.QUEUE.vhost();
     private static final int ROUNDS = 60;
     private static final int REST_ROUNDS = 3_000;
     private static final int ANSWER_STEPS = 150;
 
     /** The active queue when a round began, if all its events were committed. */
-    private record Moment(long incarnation, RunSet live, RunSet settled) {}
+    private record Moment(long incarnation, IdRangeSet live, IdRangeSet settled) {}
 
     private final Random random;
     private final Map<Long, Moment> moments = new HashMap<>();
-    private final RunSet setAside = new RunSet();
+    private final IdRangeSet setAside = new IdRangeSet();
     private SimulatedCluster active;
     private SimulatedCluster passive;
-    private @Nullable VhostCopy copy;
+    private @Nullable VhostReplicator copy;
     private boolean isFaulty = true;
     private long until;
     private long now;
@@ -66,8 +66,8 @@ final class SimulatedSites implements VhostCopy.Sites {
     void run() {
         active.build();
         passive.build();
-        setRole(active, Replication.Role.ACTIVE);
-        setRole(passive, Replication.Role.PASSIVE);
+        setRole(active, VhostReplicationState.Role.ACTIVE);
+        setRole(passive, VhostReplicationState.Role.PASSIVE);
         roundsWithFaults();
         for (int step = 0; step < 200; step++) {
             active.step();
@@ -94,10 +94,10 @@ final class SimulatedSites implements VhostCopy.Sites {
         SimulatedCluster promoted = passive;
         passive = active;
         active = promoted;
-        setRole(active, Replication.Role.ACTIVE);
-        setRole(passive, Replication.Role.PASSIVE);
+        setRole(active, VhostReplicationState.Role.ACTIVE);
+        setRole(passive, VhostReplicationState.Role.PASSIVE);
         rest(false);
-        RunSet unknown = live(passive).minus(Seams.known(active.leadingReplica().state));
+        IdRangeSet unknown = live(passive).minus(Seams.known(active.leadingReplica().state));
         onlyThere = unknown.size();
         copy = null;
         until = 0;
@@ -112,15 +112,16 @@ final class SimulatedSites implements VhostCopy.Sites {
     }
 
     /** The clients of a cluster that was passive stay away: the ledger knows only the messages of its own. */
-    private static void setRole(SimulatedCluster cluster, Replication.Role role) {
-        cluster.isPassive |= role == Replication.Role.PASSIVE;
+    private static void setRole(SimulatedCluster cluster, VhostReplicationState.Role role) {
+        cluster.isPassive |= role == VhostReplicationState.Role.PASSIVE;
         change(
                 cluster,
                 current -> current.with(role).withEpochBase(EpochRanges.base(cluster.metadata.newest(), VHOST)));
     }
 
-    private static void change(SimulatedCluster cluster, UnaryOperator<Replication> change) {
-        Replication next = change.apply(cluster.metadata.newest().definitions().replication(VHOST))
+    private static void change(SimulatedCluster cluster, UnaryOperator<VhostReplicationState> change) {
+        VhostReplicationState next = change.apply(
+                        cluster.metadata.newest().definitions().replication(VHOST))
                 .revised();
         cluster.apply(new ClusterCommand.Define(new DefinitionChange.SetReplication(VHOST, next)));
     }
@@ -153,7 +154,7 @@ final class SimulatedSites implements VhostCopy.Sites {
         SimulatedReplica leader = leader(active);
         now += 100;
         if (leader != null && leader.leader.committed().equals(leader.state.end())) {
-            RunSet live = leader.state.queue().live().runs();
+            IdRangeSet live = leader.state.queue().live().runs();
             moments.put(
                     now,
                     new Moment(
@@ -162,7 +163,7 @@ final class SimulatedSites implements VhostCopy.Sites {
                             Seams.known(leader.state).minus(live)));
         }
         copy = copy == null
-                ? new VhostCopy(
+                ? new VhostReplicator(
                         this,
                         new FixedDefinitions(Set.of(SimulatedCluster.QUEUE.value()), Set.of()),
                         until,
@@ -196,10 +197,10 @@ final class SimulatedSites implements VhostCopy.Sites {
             return;
         }
         promisesChecked++;
-        RunSet held = here.state.queue().live().runs();
-        RunSet lacking =
+        IdRangeSet held = here.state.queue().live().runs();
+        IdRangeSet lacking =
                 then.live.intersection(there.state.queue().live().runs()).minus(held);
-        RunSet stale = then.settled.intersection(held);
+        IdRangeSet stale = then.settled.intersection(held);
         if (!lacking.isEmpty() || !stale.isEmpty()) {
             throw new Violation("I12 the copy lacks " + lacking + " and still has " + stale);
         }
@@ -238,7 +239,7 @@ final class SimulatedSites implements VhostCopy.Sites {
     }
 
     private boolean isEqual() {
-        CopyAnswer.Counts counts = copy == null || copy.progress().isEmpty()
+        QueueCopyResponse.QueueStatus counts = copy == null || copy.progress().isEmpty()
                 ? null
                 : copy.progress().get(0).counts();
         return counts != null
@@ -247,7 +248,7 @@ final class SimulatedSites implements VhostCopy.Sites {
                 && Seams.messages(active.leadingReplica().state).equals(Seams.messages(passive.leadingReplica().state));
     }
 
-    private static RunSet live(SimulatedCluster cluster) {
+    private static IdRangeSet live(SimulatedCluster cluster) {
         return cluster.leadingReplica().state.queue().live().runs();
     }
 
@@ -262,8 +263,8 @@ final class SimulatedSites implements VhostCopy.Sites {
     }
 
     @Override
-    public List<CopyAnswer> askActive(List<CopyCall.To> calls) throws IOException {
-        List<CopyAnswer> answers = ask(active, calls);
+    public List<QueueCopyResponse> askActive(List<QueueCopyRequest.Addressed> calls) throws IOException {
+        List<QueueCopyResponse> answers = ask(active, calls);
         if (isFaulty && random.nextInt(30) == 0) {
             throw new IOException("the connection broke");
         }
@@ -271,39 +272,39 @@ final class SimulatedSites implements VhostCopy.Sites {
     }
 
     @Override
-    public List<CopyAnswer> askPassive(List<CopyCall.To> calls) {
+    public List<QueueCopyResponse> askPassive(List<QueueCopyRequest.Addressed> calls) {
         return ask(passive, calls);
     }
 
     @Override
-    public void setAside(String queue, RunSet ids) {
+    public void setAside(String queue, IdRangeSet ids) {
         setAside.addAll(ids);
     }
 
-    private List<CopyAnswer> ask(SimulatedCluster cluster, List<CopyCall.To> calls) {
+    private List<QueueCopyResponse> ask(SimulatedCluster cluster, List<QueueCopyRequest.Addressed> calls) {
         return calls.stream().map(each -> ask(cluster, each.call())).toList();
     }
 
-    private CopyAnswer ask(SimulatedCluster cluster, CopyCall call) {
+    private QueueCopyResponse ask(SimulatedCluster cluster, QueueCopyRequest call) {
         List<byte[]> answers = new ArrayList<>();
         SimulatedReplica leader = leader(cluster);
-        if (leader != null && call instanceof CopyCall.Put put) {
+        if (leader != null && call instanceof QueueCopyRequest.Put put) {
             // A transient message that comes back is not journalled, so a restart knows its id as settled.
             put.parts().stream()
-                    .map(CopyPart::copy)
+                    .map(MessageFragment::copy)
                     .filter(each -> !each.message().isPersistent())
                     .forEach(each ->
-                            cluster.ledger(leader.stream.incarnation()).transientDuplicates(RunSet.of(each.id())));
+                            cluster.ledger(leader.stream.incarnation()).transientDuplicates(IdRangeSet.of(each.id())));
         }
         if (leader != null) {
             RecordWriter asked = new RecordWriter();
-            CopyCodec.write(asked, call);
+            QueueCopyCodec.write(asked, call);
             // A small budget makes a backlog of a few messages.
             AtomicLong budget = new AtomicLong(random.nextInt(2_000));
             leader.node.inBatch(() -> leader.served.copy(
-                    CopyCodec.readCall(new RecordReader(asked.toByteArray())), budget, cluster.now(), answer -> {
+                    QueueCopyCodec.readCall(new RecordReader(asked.toByteArray())), budget, cluster.now(), answer -> {
                         RecordWriter out = new RecordWriter();
-                        CopyCodec.write(out, answer);
+                        QueueCopyCodec.write(out, answer);
                         answers.add(out.toByteArray());
                     }));
         }
@@ -313,7 +314,7 @@ final class SimulatedSites implements VhostCopy.Sites {
             step();
         }
         return answers.isEmpty() || (isFaulty && random.nextInt(40) == 0)
-                ? new CopyAnswer.Refused("no answer")
-                : CopyCodec.readAnswer(new RecordReader(answers.get(0)));
+                ? new QueueCopyResponse.Refused("no answer")
+                : QueueCopyCodec.readAnswer(new RecordReader(answers.get(0)));
     }
 }

@@ -2,7 +2,7 @@ package io.leveret.node.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.node.passive.SimulatedPair;
+import io.leveret.node.crosscluster.SimulatedPair;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;

@@ -78,13 +78,14 @@ public class StompCodecTest {
         assertThat(new Decoded(input, () -> 1).all).isEqualTo(whole.all);
         for (Frame frame : whole.frames) {
             assertSurvives(frame.headers(), frame.body(), () -> 7);
-            tolerate(() -> Greeting.of(frame).read(frame));
+            tolerate(() -> ConnectParameters.of(frame).read(frame));
             tolerate(() -> {
                 Destination to = Destination.of(frame, "amq.topic");
                 QueueHeaders.fixedName(to, frame);
                 QueueHeaders.declaration("q", to.kind(), frame);
                 Message message = MessageHeaders.toMessage(to, frame);
-                Head head = new Head("MESSAGE").add(Frame.DESTINATION, Destination.format(to.exchange(), to.key()));
+                FrameHeaderEncoder head = new FrameHeaderEncoder("MESSAGE")
+                        .add(Frame.DESTINATION, Destination.format(to.exchange(), to.key()));
                 MessageHeaders.addTo(head, message);
                 assertThat(new Decoded(encode(head, message.body()), () -> 7).frames)
                         .hasSize(1);
@@ -100,14 +101,14 @@ public class StompCodecTest {
         }
     }
 
-    private static byte[] encode(Head head, byte[] body) {
+    private static byte[] encode(FrameHeaderEncoder head, byte[] body) {
         return ByteBufUtil.getBytes(Unpooled.wrappedBuffer(head.toBytes(body.length), body, new byte[] {0, '\n'}));
     }
 
     private static void assertSurvives(Map<String, String> headers, byte[] body, IntSupplier pieces) {
         Map<String, String> expected = new LinkedHashMap<>(headers);
         expected.remove(Frame.CONTENT_LENGTH);
-        Head head = new Head("SEND");
+        FrameHeaderEncoder head = new FrameHeaderEncoder("SEND");
         expected.forEach(head::add);
 
         List<Frame> frames = new Decoded(encode(head, body), pieces).frames;

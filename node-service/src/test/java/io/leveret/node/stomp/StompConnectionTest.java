@@ -7,15 +7,15 @@ import io.leveret.model.Networks;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.control.Credentials;
+import io.leveret.node.broker.auth.AccessCheck;
 import io.leveret.node.broker.auth.Account;
 import io.leveret.node.broker.auth.AuthBackend;
+import io.leveret.node.broker.auth.Authorizer;
 import io.leveret.node.broker.auth.ChainLink;
 import io.leveret.node.broker.auth.ChainSettings;
 import io.leveret.node.broker.auth.LoginResult;
-import io.leveret.node.broker.auth.Question;
-import io.leveret.node.broker.auth.Rights;
 import io.leveret.node.broker.definitions.DefinitionChange;
-import io.leveret.node.broker.definitions.Replication;
+import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.clients.ConnectionStatistics;
 import io.leveret.node.clients.ServerLimits;
 import io.leveret.node.clients.TlsConfig;
@@ -99,7 +99,7 @@ class StompConnectionTest extends StompFixture {
     }
 
     /** Accepts everybody, and allows everything but what is called secret. No answer comes at once. */
-    private record SlowBackend(LongSupplier expiresAtMillis) implements AuthBackend, Rights {
+    private record SlowBackend(LongSupplier expiresAtMillis) implements AuthBackend, Authorizer {
         private static <T> CompletionStage<T> later(T answer) {
             return CompletableFuture.supplyAsync(
                     () -> answer, CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS));
@@ -117,17 +117,17 @@ class StompConnectionTest extends StompFixture {
         }
 
         @Override
-        public Rights rights(Account account) {
+        public Authorizer rights(Account account) {
             return this;
         }
 
         @Override
-        public Boolean known(Question question) {
+        public Boolean known(AccessCheck question) {
             return null;
         }
 
         @Override
-        public CompletionStage<Boolean> ask(Question question, Consumer<String> notes) {
+        public CompletionStage<Boolean> ask(AccessCheck question, Consumer<String> notes) {
             return later(!question.toString().contains("secret"));
         }
 
@@ -199,7 +199,7 @@ class StompConnectionTest extends StompFixture {
                 addresses,
                 () -> context,
                 TlsConfig.ClientCertificates.NEEDED,
-                TlsConfig.LoginFrom.COMMON_NAME,
+                TlsConfig.UserNameSource.COMMON_NAME,
                 TlsProtocols.VERSIONS,
                 Runnable::run);
         protocol = new StompProtocol(config(60_000, 0), List.of(), tls, null, BODY_BYTES_MAX, false, true);
@@ -275,7 +275,9 @@ class StompConnectionTest extends StompFixture {
     @CsvSource({"SEND, /queue/q", "SEND, /topic/k", "SUBSCRIBE, /queue/q", "SUBSCRIBE, /topic/k"})
     void aPassiveVhostRefusesPublishersAndSubscribers(String command, String destination) throws Exception {
         client().call("SEND", "copied", Q);
-        Replication passive = Replication.NONE.with(Replication.Role.PASSIVE).revised();
+        VhostReplicationState passive = VhostReplicationState.NONE
+                .with(VhostReplicationState.Role.PASSIVE)
+                .revised();
         broker().definitions.agree(new DefinitionChange.SetReplication(new VhostName("/"), passive));
         StompClient client = client();
 

@@ -46,15 +46,15 @@ class EncryptedKeysTest {
                 folder.resolve("both.pem"),
                 own.getCertificatePEM() + encrypted(own.getKeyPair().getPrivate(), cipher));
 
-        try (WatchedBundles bundles =
-                new WatchedBundles(new TlsFiles(both, both, PASSWORD, null), new RecordedFaults())) {
+        try (TlsFileWatcher bundles =
+                new TlsFileWatcher(new TlsFiles(both, both, PASSWORD, null), new RecordedFaults())) {
             assertThat(bundles.material().certificates())
                     .containsExactly(own.getCertificate().getEncoded());
         }
         assertThat(ClientTls.of(Map.of("certfile", both.toString(), "password", PASSWORD), false)
                         .context())
                 .isNotNull();
-        assertThatThrownBy(() -> new WatchedBundles(new TlsFiles(both, both, "black tea", null), new RecordedFaults()))
+        assertThatThrownBy(() -> new TlsFileWatcher(new TlsFiles(both, both, "black tea", null), new RecordedFaults()))
                 .hasMessageContainingAll("both.pem", "Check its password");
         assertThatThrownBy(() -> new TlsFiles(both, both, null, null).pemKey().read())
                 .hasMessageContaining("is encrypted. Set its password");

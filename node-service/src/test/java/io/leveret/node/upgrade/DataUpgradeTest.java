@@ -88,10 +88,10 @@ class DataUpgradeTest {
     void aKillAfterAnyStepLeadsToTheSameFolder() throws IOException {
         node.upgrade().run();
         Map<String, Integer> converted = files(data);
-        int steps = new FolderSwap(data).steps().size();
+        int steps = new DirectorySwap(data).steps().size();
         for (int done = 0; done < steps; done++) {
             unpack();
-            for (FolderSwap.Step step : node.upgrade().prepare().subList(0, done)) {
+            for (DirectorySwap.Step step : node.upgrade().prepare().subList(0, done)) {
                 step.run();
             }
             if (done == 0) {
@@ -99,7 +99,7 @@ class DataUpgradeTest {
             }
             // An earlier release reads the identity first. It must find all of its data, or stop.
             Map<String, Integer> now = files(data);
-            assertThat(FolderSwap.isUnfinished(data)
+            assertThat(DirectorySwap.isUnfinished(data)
                             || now.entrySet().containsAll(original.entrySet())
                             || now.entrySet().containsAll(converted.entrySet()))
                     .isTrue();

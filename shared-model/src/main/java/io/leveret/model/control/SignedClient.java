@@ -147,7 +147,7 @@ public final class SignedClient {
     /** Made on demand, because it would slow each start of the CLI down. */
     private synchronized SSLContext tls() {
         if (tls == null) {
-            tls = VouchedCertificates.context(certificate -> nodes.values().stream()
+            tls = VouchedTrustManager.context(certificate -> nodes.values().stream()
                     .anyMatch(each -> each.vouchers().contains(signature.vouch(each.nonce(), certificate))));
         }
         return tls;

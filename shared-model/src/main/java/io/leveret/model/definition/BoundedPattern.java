@@ -1,7 +1,7 @@
 package io.leveret.model.definition;
 
 import io.leveret.model.ShortString;
-import io.leveret.model.definition.PatternStructure.RefusedException;
+import io.leveret.model.definition.PatternAnalyzer.PatternRejectedException;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -39,7 +39,7 @@ public final class BoundedPattern {
     /** Null before its first use, which few expressions ever have. */
     private volatile @Nullable LinearPattern linear;
 
-    private BoundedPattern(String expression, PatternStructure structure) {
+    private BoundedPattern(String expression, PatternAnalyzer structure) {
         this.expression = expression;
         this.pattern = Pattern.compile(structure.forJava(), Pattern.UNIX_LINES);
         this.readsMax = Math.min(READS_MAX, STEPS_MAX / structure.idleSteps());
@@ -49,14 +49,14 @@ public final class BoundedPattern {
     @SuppressWarnings("IllegalCatch") // the parser of the JDK fails with other exceptions, too
     public static BoundedPattern compile(String expression) {
         if (expression.length() > CHARACTERS_MAX) {
-            throw new RefusedException("longer than " + CHARACTERS_MAX + " characters");
+            throw new PatternRejectedException("longer than " + CHARACTERS_MAX + " characters");
         }
         try {
-            return new BoundedPattern(expression, new PatternStructure(expression));
-        } catch (RefusedException | PatternSyntaxException e) {
+            return new BoundedPattern(expression, new PatternAnalyzer(expression));
+        } catch (PatternRejectedException | PatternSyntaxException e) {
             throw e;
         } catch (RuntimeException e) {
-            throw new RefusedException("regular expression cannot be compiled");
+            throw new PatternRejectedException("regular expression cannot be compiled");
         }
     }
 
@@ -69,7 +69,7 @@ public final class BoundedPattern {
     @SuppressWarnings("IllegalCatch") // the engine throws for some expressions that it has compiled
     public Optional<Boolean> search(String text) {
         try {
-            return pattern.matcher(new CountedText(text, readsMax)).find() ? FOUND : ABSENT;
+            return pattern.matcher(new ReadLimitedCharSequence(text, readsMax)).find() ? FOUND : ABSENT;
         } catch (RuntimeException | StackOverflowError e) {
             return linear().isIn(text);
         }
@@ -90,12 +90,12 @@ public final class BoundedPattern {
     }
 
     /** The error in an expression, or nothing. */
-    static Optional<Fault> fault(String expression) {
+    static Optional<PatternError> fault(String expression) {
         try {
             compile(expression);
             return Optional.empty();
-        } catch (RefusedException e) {
-            return Optional.of(new Fault(String.valueOf(e.getMessage()), 0));
+        } catch (PatternRejectedException e) {
+            return Optional.of(new PatternError(String.valueOf(e.getMessage()), 0));
         } catch (PatternSyntaxException e) {
             return Optional.of(faultOf(expression, e));
         }
@@ -105,32 +105,32 @@ public final class BoundedPattern {
      * The error in a valid expression whose search in a name might overflow the stack. Whether it does differs between
      * nodes, and so would the result.
      */
-    static Optional<Fault> depthFault(String expression) {
-        return new PatternStructure(expression).frames(ShortString.BYTES_MAX) > FRAMES_MAX
-                ? Optional.of(new Fault("a repeated group is too complex", 0))
+    static Optional<PatternError> depthFault(String expression) {
+        return new PatternAnalyzer(expression).frames(ShortString.BYTES_MAX) > FRAMES_MAX
+                ? Optional.of(new PatternError("a repeated group is too complex", 0))
                 : Optional.empty();
     }
 
-    private static Fault faultOf(String expression, PatternSyntaxException e) {
+    private static PatternError faultOf(String expression, PatternSyntaxException e) {
         String java = e.getDescription();
         if (java.startsWith("Unclosed group")) {
-            return new Fault("missing )", expression.length());
+            return new PatternError("missing )", expression.length());
         }
         if (java.startsWith("Unclosed character class") || java.startsWith("Illegal character range")) {
-            return new Fault("missing terminating ] for character class", expression.length());
+            return new PatternError("missing terminating ] for character class", expression.length());
         }
         if (java.startsWith("Dangling meta character")) {
-            return new Fault("nothing to repeat", Math.max(e.getIndex(), 0));
+            return new PatternError("nothing to repeat", Math.max(e.getIndex(), 0));
         }
         if (java.startsWith("Unmatched closing ')'")) {
-            return new Fault("unmatched parentheses", Math.max(e.getIndex() + 1, 0));
+            return new PatternError("unmatched parentheses", Math.max(e.getIndex() + 1, 0));
         }
         if (expression.endsWith("\\")) {
-            return new Fault("\\ at end of pattern", expression.length());
+            return new PatternError("\\ at end of pattern", expression.length());
         }
-        return new Fault(java.toLowerCase(Locale.ROOT), Math.max(e.getIndex(), 0));
+        return new PatternError(java.toLowerCase(Locale.ROOT), Math.max(e.getIndex(), 0));
     }
 
     /** An error, and the index where the parser found it. */
-    record Fault(String what, int index) {}
+    record PatternError(String what, int index) {}
 }

@@ -65,7 +65,7 @@ public final class PolicyValidation {
         return checkPattern(pattern).or(() -> BoundedPattern.depthFault(pattern).map(PolicyValidation::text));
     }
 
-    private static String text(BoundedPattern.Fault fault) {
+    private static String text(BoundedPattern.PatternError fault) {
         String what = "{\"" + fault.what() + "\",";
         String where = fault.index() + "}";
         boolean fits = PATTERN_FAULT.length() + what.length() + where.length() <= LINE_WIDTH;

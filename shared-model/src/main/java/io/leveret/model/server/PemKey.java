@@ -39,7 +39,7 @@ public record PemKey(String location, @Nullable String password) implements Prot
         if (password == null || password.isEmpty()) {
             throw new IllegalStateException("the key in " + location + " is encrypted. Set its password");
         }
-        String plain = KeyDecryption.decrypt(key.group(), password)
+        String plain = KeyDecryptor.decrypt(key.group(), password)
                 .orElseThrow(() ->
                         new IllegalStateException("cannot decrypt the key in " + location + ". Check its password"));
         return text.substring(0, key.start()) + plain + text.substring(key.end());

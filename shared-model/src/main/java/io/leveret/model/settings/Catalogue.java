@@ -1,7 +1,7 @@
 package io.leveret.model.settings;
 
 import io.leveret.model.EditDistance;
-import io.leveret.model.settings.Rule.Effect;
+import io.leveret.model.settings.SettingRule.Effect;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class Catalogue {
     private static final int COLUMNS_MAX = 4;
 
-    private final Map<String, Rule> rules = new LinkedHashMap<>();
+    private final Map<String, SettingRule> rules = new LinkedHashMap<>();
 
     /** The keys of {@code rabbitmq.conf}. */
     static Catalogue ofKeys() {
@@ -36,7 +36,7 @@ final class Catalogue {
                 int effect = hasTypes ? 2 : 1;
                 rules.put(
                         parts[0],
-                        new Rule(
+                        new SettingRule(
                                 parts[0],
                                 hasTypes ? parts[1] : "text",
                                 Effect.valueOf(parts[effect].toUpperCase(Locale.ROOT)),
@@ -55,8 +55,8 @@ final class Catalogue {
 
     /** The rule for a setting: the one for its value, for its key, or for the longest beginning of its key. */
     @Nullable
-    Rule find(String key, String value) {
-        Rule exact = forValue(key, value);
+    SettingRule find(String key, String value) {
+        SettingRule exact = forValue(key, value);
         int end = key.length();
         while (exact == null && end > 0) {
             end = key.lastIndexOf('.', end - 1);
@@ -66,8 +66,8 @@ final class Catalogue {
         return exact == null && key.contains("_") ? rules.get(key.substring(0, key.lastIndexOf('_')) + "_*") : exact;
     }
 
-    private @Nullable Rule forValue(String key, String value) {
-        Rule special = rules.get(key + "=" + value);
+    private @Nullable SettingRule forValue(String key, String value) {
+        SettingRule special = rules.get(key + "=" + value);
         return special == null ? rules.get(key) : special;
     }
 
@@ -78,7 +78,7 @@ final class Catalogue {
                 || rules.keySet().stream().anyMatch(each -> each.equals(word) || each.startsWith(word + "."));
     }
 
-    Map<String, Rule> all() {
+    Map<String, SettingRule> all() {
         return Map.copyOf(rules);
     }
 

@@ -1,6 +1,6 @@
 package io.leveret.model.settings;
 
-import io.leveret.model.settings.ErlangTermReader.NotATermException;
+import io.leveret.model.settings.ErlangTermReader.TermSyntaxException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +38,7 @@ public final class EnabledPlugins {
             if (!text.isBlank() && ErlangTermReader.read(text) instanceof ErlangTerm.Sequence list) {
                 return list.elements().stream().map(ErlangTerm::word).toList();
             }
-        } catch (NotATermException e) {
+        } catch (TermSyntaxException e) {
             remarks.faults().add(file.getFileName() + ":" + e.line() + " " + e.getMessage());
         }
         return List.of();

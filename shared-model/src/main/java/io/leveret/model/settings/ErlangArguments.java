@@ -32,7 +32,7 @@ final class ErlangArguments {
         String term = "[{" + application + ",[{" + setting.key() + "," + setting.value() + "}]}].";
         try {
             ClassicFormat.read(setting.place(), ErlangTermReader.read(term), into, remarks.faults());
-        } catch (ErlangTermReader.NotATermException e) {
+        } catch (ErlangTermReader.TermSyntaxException e) {
             remarks.fault(setting, "its value is not an Erlang term without spaces. Write it into rabbitmq.conf");
         }
     }

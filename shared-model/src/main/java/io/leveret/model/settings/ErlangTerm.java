@@ -32,7 +32,7 @@ public sealed interface ErlangTerm {
     static ErlangTerm parse(String source) {
         try {
             return ErlangTermReader.read(source.strip().replaceFirst("\\.$", "") + " .");
-        } catch (ErlangTermReader.NotATermException e) {
+        } catch (ErlangTermReader.TermSyntaxException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
     }

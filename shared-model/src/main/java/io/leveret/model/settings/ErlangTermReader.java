@@ -17,12 +17,12 @@ final class ErlangTermReader {
     }
 
     /** The text is not a term. */
-    static final class NotATermException extends Exception {
+    static final class TermSyntaxException extends Exception {
         private static final long serialVersionUID = 1;
 
         private final int line;
 
-        NotATermException(int line, String reason) {
+        TermSyntaxException(int line, String reason) {
             super(reason);
             this.line = line;
         }
@@ -32,7 +32,7 @@ final class ErlangTermReader {
         }
     }
 
-    static ErlangTerm read(String text) throws NotATermException {
+    static ErlangTerm read(String text) throws TermSyntaxException {
         ErlangTermReader reader = new ErlangTermReader(text.replace("\uFEFF", ""));
         ErlangTerm term = reader.term(0);
         reader.expect('.');
@@ -43,7 +43,7 @@ final class ErlangTermReader {
         return term;
     }
 
-    private ErlangTerm term(int depth) throws NotATermException {
+    private ErlangTerm term(int depth) throws TermSyntaxException {
         skipSpace();
         if (depth > DEPTH_MAX) {
             throw fault("lists and tuples are nested more than " + DEPTH_MAX + " deep");
@@ -77,7 +77,7 @@ final class ErlangTermReader {
         }
     }
 
-    private List<ErlangTerm> elements(char end, int depth) throws NotATermException {
+    private List<ErlangTerm> elements(char end, int depth) throws TermSyntaxException {
         List<ErlangTerm> elements = new ArrayList<>();
         skipSpace();
         while (peek() != end) {
@@ -94,7 +94,7 @@ final class ErlangTermReader {
         return List.copyOf(elements);
     }
 
-    private ErlangTerm binary() throws NotATermException {
+    private ErlangTerm binary() throws TermSyntaxException {
         expect('<');
         expect('<');
         skipSpace();
@@ -107,7 +107,7 @@ final class ErlangTermReader {
         return new ErlangTerm.Text(value, true);
     }
 
-    private ErlangTerm map(int depth) throws NotATermException {
+    private ErlangTerm map(int depth) throws TermSyntaxException {
         List<ErlangTerm> pairs = new ArrayList<>();
         expect('{');
         skipSpace();
@@ -127,7 +127,7 @@ final class ErlangTermReader {
     }
 
     /** Adjacent strings are one. */
-    private String string() throws NotATermException {
+    private String string() throws TermSyntaxException {
         StringBuilder value = new StringBuilder();
         while (peek() == '"') {
             value.append(quoted('"'));
@@ -136,7 +136,7 @@ final class ErlangTermReader {
         return value.toString();
     }
 
-    private String quoted(char quote) throws NotATermException {
+    private String quoted(char quote) throws TermSyntaxException {
         StringBuilder value = new StringBuilder();
         at++;
         while (peek() != quote) {
@@ -157,7 +157,7 @@ final class ErlangTermReader {
         };
     }
 
-    private ErlangTerm word() throws NotATermException {
+    private ErlangTerm word() throws TermSyntaxException {
         int from = at;
         while (at < text.length() && !isEnd(text.charAt(at))) {
             at++;
@@ -178,7 +178,7 @@ final class ErlangTermReader {
         return Character.isWhitespace(each) || DELIMITERS.indexOf(each) >= 0 || (each == '.' && !isInNumber);
     }
 
-    private void expect(char wanted) throws NotATermException {
+    private void expect(char wanted) throws TermSyntaxException {
         skipSpace();
         if (peek() != wanted) {
             throw fault("'" + wanted + "' is missing before '" + peek() + "'");
@@ -186,14 +186,14 @@ final class ErlangTermReader {
         at++;
     }
 
-    private char peek() throws NotATermException {
+    private char peek() throws TermSyntaxException {
         if (at >= text.length()) {
             throw fault("unexpected end of file");
         }
         return text.charAt(at);
     }
 
-    private char next() throws NotATermException {
+    private char next() throws TermSyntaxException {
         char each = peek();
         at++;
         if (each == '\n') {
@@ -216,7 +216,7 @@ final class ErlangTermReader {
         }
     }
 
-    private NotATermException fault(String reason) {
-        return new NotATermException(line, reason);
+    private TermSyntaxException fault(String reason) {
+        return new TermSyntaxException(line, reason);
     }
 }

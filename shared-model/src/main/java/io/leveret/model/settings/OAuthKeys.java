@@ -25,14 +25,14 @@ final class OAuthKeys {
 
     private static final Pattern NAMED = Pattern.compile("auth_oauth2\\.\\w+\\.(.+?)\\.(https\\.)?(\\w+)");
 
-    private final Map<String, Node> byVariable = new LinkedHashMap<>();
+    private final Map<String, TermNode> byVariable = new LinkedHashMap<>();
 
-    private static final class Node {
+    private static final class TermNode {
         private final List<ErlangTerm> pairs = new ArrayList<>();
-        private final Map<String, Node> children = new LinkedHashMap<>();
+        private final Map<String, TermNode> children = new LinkedHashMap<>();
 
-        Node child(String name) {
-            return children.computeIfAbsent(name, key -> new Node());
+        TermNode child(String name) {
+            return children.computeIfAbsent(name, key -> new TermNode());
         }
 
         ErlangTerm term() {
@@ -60,7 +60,7 @@ final class OAuthKeys {
     }
 
     void add(Setting setting, String variable, Map<String, String> variables, SettingsReport remarks) {
-        Node all = byVariable.computeIfAbsent(variable, key -> new Node());
+        TermNode all = byVariable.computeIfAbsent(variable, key -> new TermNode());
         Matcher named = NAMED.matcher(setting.key());
         if (setting.key().equals(PREFIX + "scope_prefix")) {
             // A blank variable counts as unset.
@@ -71,7 +71,7 @@ final class OAuthKeys {
                     new Text(setting.key().substring(SIGNING_KEYS.length())),
                     pair(new Atom("pem_file"), new Text(setting.value()))));
         } else if (named.matches()) {
-            Node one = all.child(named.group(1));
+            TermNode one = all.child(named.group(1));
             (named.group(2) == null ? one : one.child("https"))
                     .pairs.add(pair(new Atom(named.group(3)), new Text(setting.value())));
             if (named.group(3).equals("additional_scopes_key")) {

@@ -99,7 +99,11 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
     private static RabbitMqSettings collect(Map<String, String> environment, String host, SettingsReport remarks) {
         boolean isAbsent = environment.keySet().stream()
                 .noneMatch(each -> each.startsWith("RABBITMQ_")
-                        || Set.of(SettingFiles.FOLDER, StateFolder.VARIABLE, Discovery.JOIN, Discovery.DNS)
+                        || Set.of(
+                                        SettingFiles.FOLDER,
+                                        StateDirectory.VARIABLE,
+                                        PeerDiscoverySettings.JOIN,
+                                        PeerDiscoverySettings.DNS)
                                 .contains(each));
         if (isAbsent) {
             return new RabbitMqSettings(Map.copyOf(environment), List.of());
@@ -112,17 +116,17 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
         Map<String, String> variables = new HashMap<>();
         SettingFiles files = new SettingFiles(environment, settings, remarks);
         files.read();
-        Variables names = new Variables(environment, settings, variables, remarks);
+        RabbitMqVariableReader names = new RabbitMqVariableReader(environment, settings, variables, remarks);
         names.read();
 
-        boolean isLongName = Variables.isYes(environment.getOrDefault("RABBITMQ_USE_LONGNAME", ""));
-        Discovery discovery = new Discovery(host, isLongName, remarks);
-        Listeners listeners = new Listeners(environment, settings, variables, remarks);
+        boolean isLongName = RabbitMqVariableReader.isYes(environment.getOrDefault("RABBITMQ_USE_LONGNAME", ""));
+        PeerDiscoverySettings discovery = new PeerDiscoverySettings(host, isLongName, remarks);
+        ListenerResolver listeners = new ListenerResolver(environment, settings, variables, remarks);
         Path file = files.plugins();
         List<String> plugins = file == null ? List.of() : names.plugins(file);
         listeners.dropKeysOfDisabledPlugins();
         listeners.preferServedAdminPort();
-        new Translation(variables, remarks, discovery).translate(settings);
+        new SettingsTranslator(variables, remarks, discovery).translate(settings);
         listeners.complete();
         if (file != null) {
             listeners.warnOfMetricsWithout(plugins, String.valueOf(file.getFileName()));
@@ -142,7 +146,7 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
         });
         remarks.checkClusterTls(variables);
         warnOfUnusedBackends(settings, variables, remarks);
-        StateFolder.complete(variables, remarks);
+        StateDirectory.complete(variables, remarks);
         return new RabbitMqSettings(Map.copyOf(variables), remarks.lines());
     }
 
@@ -166,7 +170,8 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
     }
 
     /** Sets the name of this node, and the members of its cluster, unless Leveret's own variables do. */
-    private static void identify(Map<String, String> environment, Map<String, String> variables, Discovery discovery) {
+    private static void identify(
+            Map<String, String> environment, Map<String, String> variables, PeerDiscoverySettings discovery) {
         if (!environment.getOrDefault(MEMBERS, "").isBlank()) {
             return;
         }
@@ -180,19 +185,19 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
         String contact =
                 environment.getOrDefault("RABBITMQ_CLUSTER_NODE_NAME", "").strip();
         if (!contact.isEmpty() && !contact.equals(self)) {
-            variables.put(Discovery.JOIN, Discovery.host(contact));
+            variables.put(PeerDiscoverySettings.JOIN, PeerDiscoverySettings.host(contact));
         }
         boolean isLooking = members.size() > 1
-                || Stream.of(Discovery.JOIN, Discovery.DNS)
+                || Stream.of(PeerDiscoverySettings.JOIN, PeerDiscoverySettings.DNS)
                         .anyMatch(each -> variables.containsKey(each) || environment.containsKey(each));
         if (isLooking || own.isBlank()) {
             variables.put(
                     MEMBERS,
                     (members.isEmpty() ? List.of(self) : members)
                             .stream()
-                                    .map(each -> each + "=" + Discovery.host(each))
+                                    .map(each -> each + "=" + PeerDiscoverySettings.host(each))
                                     .collect(Collectors.joining(",")));
-            variables.putIfAbsent(INTERFACE, Discovery.host(self));
+            variables.putIfAbsent(INTERFACE, PeerDiscoverySettings.host(self));
         }
     }
 }

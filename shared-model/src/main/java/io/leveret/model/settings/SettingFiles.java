@@ -102,7 +102,7 @@ final class SettingFiles {
     }
 
     private void substitute() {
-        Substitution.apply(written, environment, settings, remarks);
+        ReferenceExpander.apply(written, environment, settings, remarks);
         written.clear();
     }
 
@@ -145,7 +145,7 @@ final class SettingFiles {
         substitute();
         try {
             ClassicFormat.read(name, ErlangTermReader.read(text), settings, remarks.faults());
-        } catch (ErlangTermReader.NotATermException e) {
+        } catch (ErlangTermReader.TermSyntaxException e) {
             remarks.faults().add(name + ":" + e.line() + " " + e.getMessage());
         }
     }

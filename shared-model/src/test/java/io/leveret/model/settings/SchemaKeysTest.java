@@ -2,7 +2,7 @@ package io.leveret.model.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.model.settings.Rule.Effect;
+import io.leveret.model.settings.SettingRule.Effect;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ class SchemaKeysTest {
         List<String> wrong = new ArrayList<>();
         for (String line : lines.subList(1, lines.size())) {
             String[] setting = line.split(" = ");
-            Rule rule = catalogue.find(setting[0], setting[1]);
+            SettingRule rule = catalogue.find(setting[0], setting[1]);
             if (rule == null) {
                 wrong.add(line + ": unknown");
             } else if (!NOT_ALONE.contains(setting[0])) {

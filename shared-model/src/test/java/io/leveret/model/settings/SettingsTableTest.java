@@ -2,7 +2,7 @@ package io.leveret.model.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.model.settings.Rule.Effect;
+import io.leveret.model.settings.SettingRule.Effect;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ class SettingsTableTest {
             "Works differently, with a warning", Effect.CHANGED,
             "Not supported, with a warning", Effect.MISSING);
 
-    private final Collection<Rule> rules = Catalogue.ofKeys().all().values();
+    private final Collection<SettingRule> rules = Catalogue.ofKeys().all().values();
 
     @Test
     void theKeysInTheTableAreThoseOfTheCatalogue() throws IOException {
@@ -75,10 +75,10 @@ class SettingsTableTest {
                 : cells(first, rule -> FEEDS_A_VARIABLE.contains(rule.effect()) && variables.contains(rule.detail()));
     }
 
-    private String cells(String first, Predicate<Rule> belongs) {
+    private String cells(String first, Predicate<SettingRule> belongs) {
         String keys = rules.stream()
                 .filter(belongs)
-                .map(Rule::key)
+                .map(SettingRule::key)
                 .sorted()
                 .map(key -> " `" + key + "`")
                 .collect(Collectors.joining(","));

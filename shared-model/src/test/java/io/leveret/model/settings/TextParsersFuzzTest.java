@@ -80,7 +80,7 @@ public class TextParsersFuzzTest {
         SettingMap settings = new SettingMap();
         List<Setting> written = new ArrayList<>();
         ConfFormat.read("f", new String(text, UTF_8), written, line -> {}, new ArrayList<>(), new ArrayList<>());
-        Substitution.apply(written, Map.of(), settings, new SettingsReport());
+        ReferenceExpander.apply(written, Map.of(), settings, new SettingsReport());
         translate(settings);
     }
 
@@ -88,7 +88,7 @@ public class TextParsersFuzzTest {
         SettingMap settings = new SettingMap();
         try {
             ClassicFormat.read("f", ErlangTermReader.read(new String(text, UTF_8)), settings, new ArrayList<>());
-        } catch (ErlangTermReader.NotATermException e) {
+        } catch (ErlangTermReader.TermSyntaxException e) {
             assertThat(e.line()).isPositive();
         }
         translate(settings);
@@ -97,8 +97,8 @@ public class TextParsersFuzzTest {
     private static void translate(SettingMap settings) {
         SettingsReport remarks = new SettingsReport();
         Map<String, String> variables = new HashMap<>();
-        Discovery discovery = new Discovery("pod-1", false, remarks);
-        new Translation(variables, remarks, discovery).translate(settings);
+        PeerDiscoverySettings discovery = new PeerDiscoverySettings("pod-1", false, remarks);
+        new SettingsTranslator(variables, remarks, discovery).translate(settings);
         discovery.members(discovery.nodeName(null), variables);
         remarks.lines();
     }

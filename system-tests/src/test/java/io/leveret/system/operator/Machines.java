@@ -174,7 +174,7 @@ final class Machines implements AutoCloseable {
         if (isRunning) {
             cluster.signal(node, "STOP");
         }
-        Folders.copy(cluster.data(node), to);
+        Directories.copy(cluster.data(node), to);
         if (isRunning) {
             cluster.signal(node, "CONT");
         }

@@ -373,19 +373,19 @@ final class OperatorScene {
     }
 
     Map<Path, Long> checksums(int node) throws IOException {
-        return Folders.checksums(cluster.data(node));
+        return Directories.checksums(cluster.data(node));
     }
 
     void destroy(Path folder) throws Exception {
         noteDestruction(folder);
         spares.remove(folder);
-        Folders.delete(folder);
+        Directories.delete(folder);
     }
 
     /** Excuses the messages that are in this folder, or were in a queue that the operator has deleted, and on no other disk. */
     void noteDestruction(Path folder) throws IOException {
         noteSecondCopies();
-        Set<String> only = Folders.bodies(folder);
+        Set<String> only = Directories.bodies(folder);
         history.answered(History.Answer.ACK).stream()
                 .filter(each -> deletedQueues.contains(each.queue))
                 .forEach(each -> only.add(Losses.body(each)));
@@ -393,7 +393,7 @@ final class OperatorScene {
         Machines.NODES.forEach(node -> disks.add(cluster.data(node)));
         for (Path disk : disks) {
             if (!disk.equals(folder) && Files.exists(disk)) {
-                only.removeAll(Folders.bodies(disk));
+                only.removeAll(Directories.bodies(disk));
             }
         }
         losses.destroyed(only);

@@ -123,7 +123,7 @@ final class SecondSite implements AutoCloseable {
 
     /** The bodies of all messages that have ever arrived here, as far as the disk still shows them. */
     Set<String> received() throws IOException {
-        return Folders.bodies(cluster.data(1));
+        return Directories.bodies(cluster.data(1));
     }
 
     /** Restores and consumes what is set aside here, and returns the bodies. */

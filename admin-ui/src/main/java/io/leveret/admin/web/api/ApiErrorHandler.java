@@ -4,7 +4,7 @@ import io.leveret.admin.cluster.AuthBackendUnavailableException;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.UnknownOutcomeException;
-import io.leveret.admin.security.BodyMemory;
+import io.leveret.admin.security.RequestBodyLimiter;
 import io.leveret.admin.web.text.Json;
 import io.leveret.model.control.ApiError;
 import org.apache.tomcat.util.http.InvalidParameterException;
@@ -20,14 +20,14 @@ import org.springframework.web.multipart.MaxUploadSizeExceededException;
 import org.springframework.web.multipart.MultipartException;
 
 /**
- * Turns every exception of the HTTP API into a status and {@code {"error":…,"reason":…}}. {@code PageErrors} serves
+ * Turns every exception of the HTTP API into a status and {@code {"error":…,"reason":…}}. {@code PageErrorHandler} serves
  * pages.
  */
 @RestControllerAdvice(annotations = Api.class)
 @Order(Ordered.HIGHEST_PRECEDENCE)
 class ApiErrorHandler {
     @ExceptionHandler
-    ResponseEntity<Object> refusedHere(ApiProblem problem) {
+    ResponseEntity<Object> refusedHere(ApiException problem) {
         ResponseEntity.BodyBuilder answer =
                 ResponseEntity.status(problem.status()).contentType(MediaType.APPLICATION_JSON);
         problem.headers().forEach((name, value) -> answer.header(name, value));
@@ -57,14 +57,14 @@ class ApiErrorHandler {
     }
 
     @ExceptionHandler
-    ResponseEntity<Object> noMemory(BodyMemory.RefusedException refused) {
+    ResponseEntity<Object> noMemory(RequestBodyLimiter.RefusedException refused) {
         String error = refused.status() == 413 ? "payload_too_large" : "unavailable";
         return error(refused.status(), error, String.valueOf(refused.getMessage()));
     }
 
     @ExceptionHandler
     ResponseEntity<Object> unreadableForm(MultipartException unreadable) {
-        if (unreadable.getCause() instanceof BodyMemory.RefusedException refused) {
+        if (unreadable.getCause() instanceof RequestBodyLimiter.RefusedException refused) {
             return noMemory(refused);
         }
         if (unreadable instanceof MaxUploadSizeExceededException) {

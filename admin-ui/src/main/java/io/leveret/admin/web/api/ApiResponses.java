@@ -1,6 +1,6 @@
 package io.leveret.admin.web.api;
 
-import io.leveret.admin.cluster.CommandAnswer;
+import io.leveret.admin.cluster.CommandResponse;
 import io.leveret.admin.web.text.Json;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.MediaType;
@@ -11,7 +11,7 @@ public final class ApiResponses {
     private ApiResponses() {}
 
     /** Passes on the node's status, location and body. */
-    public static ResponseEntity<Object> of(CommandAnswer answer) {
+    public static ResponseEntity<Object> of(CommandResponse answer) {
         ResponseEntity.BodyBuilder response = ResponseEntity.status(answer.status());
         String location = answer.location();
         if (location != null) {

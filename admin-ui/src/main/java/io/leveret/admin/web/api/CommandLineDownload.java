@@ -1,6 +1,6 @@
 package io.leveret.admin.web.api;
 
-import io.leveret.admin.security.OpenToAll;
+import io.leveret.admin.security.PublicEndpoint;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.core.io.Resource;
 import org.springframework.http.MediaType;
@@ -15,13 +15,13 @@ import org.springframework.web.bind.annotation.GetMapping;
 @Controller
 class CommandLineDownload {
     @GetMapping({"/cli", "/cli/", "/cli/index.html"})
-    @OpenToAll
+    @PublicEndpoint
     String page() {
         return "cli";
     }
 
     @GetMapping("/cli/rabbitmqadmin")
-    @OpenToAll
+    @PublicEndpoint
     ResponseEntity<Resource> script() {
         return ResponseEntity.ok()
                 .contentType(MediaType.APPLICATION_OCTET_STREAM)

@@ -17,12 +17,12 @@ final class CrossSiteGuard {
 
     static void refuseChange(HttpServletRequest request) {
         if (!READING.contains(request.getMethod()) && isFromOtherSite(request)) {
-            throw new ApiProblem(
+            throw new ApiException(
                     403, "forbidden", "cross-site request refused: a page of another origin may not make changes");
         }
     }
 
-    /** Older browsers, and all browsers on plain HTTP, send only {@code Origin}. */
+    /** Older browsers, and all browsers on plain HTTP, send only {@code PublishId}. */
     private static boolean isFromOtherSite(HttpServletRequest request) {
         String site = request.getHeader("Sec-Fetch-Site");
         if (site != null) {

@@ -17,8 +17,8 @@ public final class DryRun {
 
     static void refuseUnlessHonoured(HttpServletRequest request, HandlerMethod handler) {
         boolean isQuery = HttpMethod.GET.matches(request.getMethod()) || HttpMethod.HEAD.matches(request.getMethod());
-        if (!isQuery && !handler.hasMethodAnnotation(HasDryRun.class) && isAskedBy(request)) {
-            throw ApiProblem.badRequest("only policies and definitions have a dry run; nothing was changed");
+        if (!isQuery && !handler.hasMethodAnnotation(SupportsDryRun.class) && isAskedBy(request)) {
+            throw ApiException.badRequest("only policies and definitions have a dry run; nothing was changed");
         }
     }
 }

@@ -46,17 +46,17 @@ public final class JsonBody {
         try {
             value = LenientJson.read(body, VALUES_MAX, packing);
         } catch (NotJsonException fault) {
-            throw ApiProblem.badRequest(notJson + ": " + fault.getMessage());
+            throw ApiException.badRequest(notJson + ": " + fault.getMessage());
         }
         if (value == null) {
             return new JsonBody(new LinkedHashMap<>());
         }
         if (value instanceof String) {
-            throw ApiProblem.badRequest("invalid payload: the request body JSON-decoded to a string. "
+            throw ApiException.badRequest("invalid payload: the request body JSON-decoded to a string. "
                     + "Is the input doubly-JSON-encoded?");
         }
         if (!(value instanceof Map<?, ?> map)) {
-            throw ApiProblem.badRequest(notJson + ": expected an object in braces, not "
+            throw ApiException.badRequest(notJson + ": expected an object in braces, not "
                     + (value instanceof List<?> ? "a list" : value.toString()));
         }
         Map<String, Object> fields = new LinkedHashMap<>();
@@ -76,13 +76,13 @@ public final class JsonBody {
             }
         }
         if (!missing.isEmpty()) {
-            throw ApiProblem.badRequest(missing.stream()
+            throw ApiException.badRequest(missing.stream()
                     .map(key -> "{key_missing," + key + "}")
                     .collect(Collectors.joining(",", "[", "]")));
         }
         for (String key : keys) {
             if (!has(key)) {
-                throw ApiProblem.badRequest("'" + key + "' must not be null");
+                throw ApiException.badRequest("'" + key + "' must not be null");
             }
         }
         return this;
@@ -112,7 +112,7 @@ public final class JsonBody {
         if ("true".equals(value) || "false".equals(value)) {
             return "true".equals(value);
         }
-        throw ApiProblem.badRequest(List.of("not_boolean", value));
+        throw ApiException.badRequest(List.of("not_boolean", value));
     }
 
     /** A text. A number becomes its digits. */
@@ -127,7 +127,7 @@ public final class JsonBody {
         if (value instanceof Number number) {
             return number.toString();
         }
-        throw ApiProblem.badRequest(List.of("not_a_string", key));
+        throw ApiException.badRequest(List.of("not_a_string", key));
     }
 
     /** A whole number, also when it is written as a string. */
@@ -142,7 +142,7 @@ public final class JsonBody {
         try {
             return Integer.parseInt(value.toString().strip());
         } catch (NumberFormatException notOne) {
-            throw ApiProblem.badRequest(List.of("not_int", key));
+            throw ApiException.badRequest(List.of("not_int", key));
         }
     }
 
@@ -153,7 +153,7 @@ public final class JsonBody {
             return Map.of();
         }
         if (!(value instanceof Map<?, ?> map)) {
-            throw ApiProblem.badRequest(List.of("not_an_object", key));
+            throw ApiException.badRequest(List.of("not_an_object", key));
         }
         Map<String, Object> object = new LinkedHashMap<>();
         map.forEach((name, field) -> object.put(String.valueOf(name), field));
@@ -177,7 +177,7 @@ public final class JsonBody {
         } else if (value instanceof String text) {
             words.addAll(List.of(text.split(",", -1)));
         } else {
-            throw ApiProblem.badRequest(List.of("not_a_list", key));
+            throw ApiException.badRequest(List.of("not_a_list", key));
         }
         return words.stream().map(String::strip).filter(word -> !word.isEmpty()).toList();
     }
@@ -187,7 +187,7 @@ public final class JsonBody {
         try {
             Base64.getDecoder().decode(text);
         } catch (IllegalArgumentException bad) {
-            throw ApiProblem.badRequest(List.of("not_base64", text));
+            throw ApiException.badRequest(List.of("not_base64", text));
         }
     }
 }

@@ -49,7 +49,7 @@ public record ListQuery(
             pageNumber = number(page);
             pageSize = size == null ? PAGE_SIZE : number(size);
             if (pageNumber < 1 || pageSize < 1 || pageSize > PAGE_SIZE_MAX) {
-                throw new ApiProblem(
+                throw new ApiException(
                         400,
                         "invalid_pagination_parameters",
                         "Invalid pagination parameters: page number " + pageNumber + ", page size "
@@ -123,13 +123,13 @@ public record ListQuery(
     }
 
     /** A row and its sort key. */
-    private record Keyed<T>(JsonNode key, T row) {}
+    private record KeyedRow<T>(JsonNode key, T row) {}
 
     private static <T> List<T> sorted(List<T> rows, List<String> path) {
         return rows.stream()
-                .map(row -> new Keyed<>(at(Json.tree(row), path), row))
+                .map(row -> new KeyedRow<>(at(Json.tree(row), path), row))
                 .sorted((left, right) -> ORDER.compare(left.key(), right.key()))
-                .map(Keyed::row)
+                .map(KeyedRow::row)
                 .toList();
     }
 
@@ -142,7 +142,7 @@ public record ListQuery(
     private <T> Object paged(List<T> rows, int total, Function<List<T>, List<?>> views) {
         int pages = Math.max(1, (rows.size() + pageSize - 1) / pageSize);
         if (page > pages) {
-            throw new ApiProblem(
+            throw new ApiException(
                     400,
                     "page_out_of_range",
                     "Page out of range, page: " + page + " page size: " + pageSize + ", len: " + rows.size());
@@ -178,7 +178,7 @@ public record ListQuery(
                     : candidate -> candidate.toLowerCase(Locale.ROOT).contains(wanted);
             return views.stream().filter(view -> filter.test(nameOf(view))).toList();
         } catch (IllegalArgumentException bad) {
-            throw ApiProblem.badRequest("Pagination parameters are invalid");
+            throw ApiException.badRequest("Pagination parameters are invalid");
         }
     }
 
@@ -194,7 +194,7 @@ public record ListQuery(
     private static List<String> steps(String parameter, String field) {
         List<String> steps = List.of(field.split("\\."));
         if (steps.isEmpty()) {
-            throw ApiProblem.badRequest(
+            throw ApiException.badRequest(
                     parameter + " has '" + field + "', which names no field. Write it like message_stats.publish");
         }
         return steps;
@@ -257,7 +257,7 @@ public record ListQuery(
         try {
             return Integer.parseInt(text);
         } catch (NumberFormatException notOne) {
-            throw ApiProblem.badRequest("Pagination parameters are invalid");
+            throw ApiException.badRequest("Pagination parameters are invalid");
         }
     }
 
@@ -268,7 +268,7 @@ public record ListQuery(
         if (text.equals("true")) {
             return true;
         }
-        throw ApiProblem.badRequest("sort_reverse must be true or false");
+        throw ApiException.badRequest("sort_reverse must be true or false");
     }
 
     private static List<String> columnsOf(HttpServletRequest request) {

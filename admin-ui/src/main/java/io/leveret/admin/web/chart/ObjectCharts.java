@@ -29,79 +29,80 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
     private static final String HOUR = "1 hour";
 
     /** The nodes get a reading every five seconds, so a shorter step would show nothing more. */
-    private static final Map<String, Steps> STEPS = Map.of(
-            MINUTE, new Steps(12, Duration.ofSeconds(5)),
-            MINUTES, new Steps(60, Duration.ofSeconds(10)),
-            HOUR, new Steps(60, Duration.ofMinutes(1)));
+    private static final Map<String, TimeAxis> STEPS = Map.of(
+            MINUTE, new TimeAxis(12, Duration.ofSeconds(5)),
+            MINUTES, new TimeAxis(60, Duration.ofSeconds(10)),
+            HOUR, new TimeAxis(60, Duration.ofMinutes(1)));
 
     private static final String RATE = "/s";
 
     /** A line, with the name that its figure has in the HTTP API. */
-    private record Figure(String label, String name) {}
+    private record Metric(String label, String name) {}
 
     /** The time axis of a span. */
-    private record Steps(int count, Duration length) {}
+    private record TimeAxis(int count, Duration length) {}
 
     /** What a chart shows. */
-    private record Plan(String title, String unit, List<Figure> figures) {
-        Plan(String title, String unit, Figure... figures) {
+    private record ChartSpec(String title, String unit, List<Metric> figures) {
+        ChartSpec(String title, String unit, Metric... figures) {
             this(title, unit, List.of(figures));
         }
     }
 
-    private static List<Plan> plans(Kind kind) {
-        Figure unacked = new Figure("Unacked", "messages_unacknowledged");
-        Figure publish = new Figure("Publish", "publish");
-        Figure deliver = new Figure("Deliver", "deliver_get");
-        Figure ack = new Figure("Ack", "ack");
+    private static List<ChartSpec> plans(Kind kind) {
+        Metric unacked = new Metric("Unacked", "messages_unacknowledged");
+        Metric publish = new Metric("Publish", "publish");
+        Metric deliver = new Metric("Deliver", "deliver_get");
+        Metric ack = new Metric("Ack", "ack");
         return switch (kind) {
             case QUEUE ->
                 List.of(
-                        new Plan(
+                        new ChartSpec(
                                 "Queued messages",
                                 "",
-                                new Figure("Ready", "messages_ready"),
-                                new Figure("Total", "messages"),
+                                new Metric("Ready", "messages_ready"),
+                                new Metric("Total", "messages"),
                                 unacked),
-                        new Plan("Message rates", RATE, publish, deliver, ack));
+                        new ChartSpec("Message rates", RATE, publish, deliver, ack));
             case EXCHANGE ->
-                List.of(new Plan(
-                        "Message rates", RATE, new Figure("In", "publish_in"), new Figure("Out", "publish_out")));
+                List.of(new ChartSpec(
+                        "Message rates", RATE, new Metric("In", "publish_in"), new Metric("Out", "publish_out")));
             case CONNECTION ->
-                List.of(new Plan(
+                List.of(new ChartSpec(
                         "Data rates",
                         Chart.BYTES + RATE,
-                        new Figure("From client", "recv_oct"),
-                        new Figure("To client", "send_oct")));
+                        new Metric("From client", "recv_oct"),
+                        new Metric("To client", "send_oct")));
             case CHANNEL ->
                 List.of(
-                        new Plan(
+                        new ChartSpec(
                                 "Publishing",
                                 RATE,
                                 publish,
-                                new Figure("Confirm", "confirm"),
-                                new Figure("Return", "return_unroutable")),
-                        new Plan("Consuming", RATE, deliver, ack, new Figure("Redeliver", "redeliver")),
-                        new Plan("Waiting messages", "", unacked, new Figure("Unconfirmed", "messages_unconfirmed")));
+                                new Metric("Confirm", "confirm"),
+                                new Metric("Return", "return_unroutable")),
+                        new ChartSpec("Consuming", RATE, deliver, ack, new Metric("Redeliver", "redeliver")),
+                        new ChartSpec(
+                                "Waiting messages", "", unacked, new Metric("Unconfirmed", "messages_unconfirmed")));
             case NODE -> nodePlans();
         };
     }
 
-    private static List<Plan> nodePlans() {
+    private static List<ChartSpec> nodePlans() {
         return List.of(
-                new Plan("Memory", Chart.BYTES, new Figure("Used", "mem_used")),
-                new Plan("Disk space", Chart.BYTES, new Figure("Free", "disk_free")),
-                new Plan(
+                new ChartSpec("Memory", Chart.BYTES, new Metric("Used", "mem_used")),
+                new ChartSpec("Disk space", Chart.BYTES, new Metric("Free", "disk_free")),
+                new ChartSpec(
                         "Disk traffic",
                         Chart.BYTES + RATE,
-                        new Figure("Written", "io_write_bytes"),
-                        new Figure("Read", "io_read_bytes")),
-                new Plan(
+                        new Metric("Written", "io_write_bytes"),
+                        new Metric("Read", "io_read_bytes")),
+                new ChartSpec(
                         "Churn",
                         RATE,
-                        new Figure("New connections", "connection_created"),
-                        new Figure("New channels", "channel_created"),
-                        new Figure("New queues", "queue_created")));
+                        new Metric("New connections", "connection_created"),
+                        new Metric("New channels", "channel_created"),
+                        new Metric("New queues", "queue_created")));
     }
 
     /**
@@ -112,10 +113,10 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
     public static ObjectCharts of(BrokerQueries queries, PageFrame frame, Kind kind, String vhost, String name) {
         String span =
                 STEPS.containsKey(frame.query().value("span")) ? frame.query().value("span") : MINUTES;
-        Steps steps = Objects.requireNonNull(STEPS.get(span));
+        TimeAxis steps = Objects.requireNonNull(STEPS.get(span));
         Duration step = steps.length();
         Duration age = step.multipliedBy(steps.count());
-        List<Plan> plans = plans(kind);
+        List<ChartSpec> plans = plans(kind);
         ControlPath path = ControlPath.of("past", kind.word())
                 .with("vhost", vhost)
                 .with("name", name)
@@ -140,18 +141,18 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
         return List.of(MINUTE, MINUTES, HOUR);
     }
 
-    private static String names(List<Plan> plans, boolean areRates) {
+    private static String names(List<ChartSpec> plans, boolean areRates) {
         return plans.stream()
                 .filter(plan -> plan.unit().endsWith(RATE) == areRates)
                 .flatMap(plan -> plan.figures().stream())
-                .map(Figure::name)
+                .map(Metric::name)
                 .collect(Collectors.joining(","));
     }
 
-    private static Chart chart(Plan plan, MetricHistoryView past, List<Instant> instants) {
+    private static Chart chart(ChartSpec plan, MetricHistoryView past, List<Instant> instants) {
         List<Chart.Series> series = new ArrayList<>();
         boolean isKnown = false;
-        for (Figure figure : plan.figures()) {
+        for (Metric figure : plan.figures()) {
             List<@Nullable Double> kept = past.figures().get(figure.name());
             List<Double> values = new ArrayList<>();
             for (int i = 0; i < instants.size(); i++) {

@@ -100,7 +100,7 @@ public record ArgumentEditor(List<Group> groups) {
     /**
      * The arguments.
      *
-     * @throws FormFaultException if a row cannot be read
+     * @throws InvalidFormFieldException if a row cannot be read
      */
     public Map<String, Object> read(SubmittedForm form) {
         Map<String, Object> arguments = new LinkedHashMap<>();
@@ -110,14 +110,14 @@ public record ArgumentEditor(List<Group> groups) {
             if (row.isEmpty()) {
                 continue;
             } else if (row.key().isEmpty()) {
-                throw new FormFaultException("key" + i, "Argument " + i + " has a value, but no key.");
+                throw new InvalidFormFieldException("key" + i, "Argument " + i + " has a value, but no key.");
             } else if (arguments.containsKey(row.key())) {
-                throw new FormFaultException("key" + i, row.key() + " is given twice. Remove one of its rows.");
+                throw new InvalidFormFieldException("key" + i, row.key() + " is given twice. Remove one of its rows.");
             }
             try {
                 arguments.put(row.key(), row.parsed());
-            } catch (DefinitionRow.NotThisTypeException wrong) {
-                throw new FormFaultException("value" + i, String.valueOf(wrong.getMessage()));
+            } catch (DefinitionRow.ValueTypeMismatchException wrong) {
+                throw new InvalidFormFieldException("value" + i, String.valueOf(wrong.getMessage()));
             }
         }
         return arguments;

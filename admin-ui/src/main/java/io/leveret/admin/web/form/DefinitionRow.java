@@ -43,8 +43,8 @@ public record DefinitionRow(String key, String value, Type type, String error) {
     }
 
     /** A value that does not have the chosen type. The message says why. */
-    public static final class NotThisTypeException extends Exception {
-        NotThisTypeException(String message) {
+    public static final class ValueTypeMismatchException extends Exception {
+        ValueTypeMismatchException(String message) {
             super(message);
         }
     }
@@ -76,13 +76,14 @@ public record DefinitionRow(String key, String value, Type type, String error) {
     }
 
     /** The value as a JSON value. */
-    public Object parsed() throws NotThisTypeException {
+    public Object parsed() throws ValueTypeMismatchException {
         String text = value.strip();
         return switch (type) {
             case STRING -> value;
             case BOOLEAN -> {
                 if (!text.equals("true") && !text.equals("false")) {
-                    throw new NotThisTypeException(key + ": a Boolean is true or false; “" + value + "” is neither.");
+                    throw new ValueTypeMismatchException(
+                            key + ": a Boolean is true or false; “" + value + "” is neither.");
                 }
                 yield Boolean.valueOf(text);
             }
@@ -92,7 +93,7 @@ public record DefinitionRow(String key, String value, Type type, String error) {
     }
 
     /** Reads words separated by commas, or a JSON list. */
-    private Object list(String text) throws NotThisTypeException {
+    private Object list(String text) throws ValueTypeMismatchException {
         if (text.isEmpty()) {
             return List.of();
         }
@@ -102,18 +103,19 @@ public record DefinitionRow(String key, String value, Type type, String error) {
         try {
             return Objects.requireNonNull(LenientJson.read(text));
         } catch (NotJsonException fault) {
-            throw new NotThisTypeException(key + ": “" + value + "” is not a JSON list: " + fault.getMessage() + ".");
+            throw new ValueTypeMismatchException(
+                    key + ": “" + value + "” is not a JSON list: " + fault.getMessage() + ".");
         }
     }
 
-    private Object number(String text) throws NotThisTypeException {
+    private Object number(String text) throws ValueTypeMismatchException {
         try {
             return Long.valueOf(text);
         } catch (NumberFormatException notWhole) {
             try {
                 return Double.valueOf(text);
             } catch (NumberFormatException notOne) {
-                throw new NotThisTypeException(key + ": “" + value + "” is not a number.");
+                throw new ValueTypeMismatchException(key + ": “" + value + "” is not a number.");
             }
         }
     }

@@ -2,7 +2,7 @@ package io.leveret.admin.web.form;
 
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
-import io.leveret.admin.web.text.RefusalTexts;
+import io.leveret.admin.web.text.ErrorMessages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -37,7 +37,7 @@ public final class FormAction {
 
     /** A node's reason as a sentence. A node's name at its beginning keeps its case. */
     public static String sentence(String reason) {
-        String words = RefusalTexts.inWords(reason);
+        String words = ErrorMessages.inWords(reason);
         String text =
                 words.matches("(?s)[a-z]+ .*") ? Character.toUpperCase(words.charAt(0)) + words.substring(1) : words;
         return text.endsWith(".") ? text : text + ".";

@@ -34,7 +34,7 @@ public final class FormMessage {
     /**
      * The message is persistent unless the form says otherwise. An empty field sets no property.
      *
-     * @throws FormFaultException if a field cannot be read
+     * @throws InvalidFormFieldException if a field cannot be read
      */
     public static PublishRequest of(Map<String, String> fields, String routingKey) {
         Map<String, Object> properties = new LinkedHashMap<>();
@@ -58,7 +58,7 @@ public final class FormMessage {
 
     private static Object value(Property property, String text) {
         if (!ShortString.fits(text)) {
-            throw new FormFaultException(
+            throw new InvalidFormFieldException(
                     property.name(), property.label() + " may have " + ShortString.BYTES_MAX + " bytes at most.");
         }
         return switch (property.name()) {
@@ -72,7 +72,7 @@ public final class FormMessage {
 
     private static long number(Property property, String text, long max) {
         if (!text.matches("[0-9]{1,18}") || Long.parseLong(text) > max) {
-            throw new FormFaultException(
+            throw new InvalidFormFieldException(
                     property.name(),
                     property.label() + " is a whole number from 0 to " + Formats.number(max) + ", not “" + text + "”.");
         }

@@ -21,7 +21,7 @@ public final class FormPairs {
     /**
      * Without quotes, whole numbers become numbers, and true and false become Booleans. Everything else stays text.
      *
-     * @throws FormFaultException if a part of the field cannot be read
+     * @throws InvalidFormFieldException if a part of the field cannot be read
      */
     public static Map<String, Object> of(Map<String, String> fields, String field) {
         String text = fields.getOrDefault(field, "").strip();
@@ -32,14 +32,14 @@ public final class FormPairs {
         Matcher pair = PAIR.matcher(text);
         for (int at = 0; at < text.length(); at = pair.end()) {
             if (!pair.region(at, text.length()).lookingAt()) {
-                throw new FormFaultException(
+                throw new InvalidFormFieldException(
                         field,
                         "The " + field + " cannot be read from " + quoted(text.substring(at))
                                 + " on. Write key = value, and put a value with a comma in double quotes.");
             }
             Object value = pair.group(2) == null ? value(pair.group(3).strip()) : pair.group(2);
             if (pairs.put(pair.group(1).strip(), value) != null) {
-                throw new FormFaultException(
+                throw new InvalidFormFieldException(
                         field, "The " + field + " have " + quoted(pair.group(1)) + " twice. Remove one.");
             }
         }
@@ -50,7 +50,8 @@ public final class FormPairs {
         try {
             return Json.object(Json.text(LenientJson.read(text)));
         } catch (NotJsonException fault) {
-            throw new FormFaultException(field, "The " + field + " are not a JSON object: " + fault.getMessage() + ".");
+            throw new InvalidFormFieldException(
+                    field, "The " + field + " are not a JSON object: " + fault.getMessage() + ".");
         }
     }
 

@@ -1,7 +1,7 @@
 package io.leveret.admin.web.form;
 
 import io.leveret.admin.cluster.BrokerRefusedException;
-import io.leveret.admin.web.text.RefusalTexts;
+import io.leveret.admin.web.text.ErrorMessages;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -27,14 +27,14 @@ public record SubmittedForm(String name, Map<String, String> fields, String fiel
     }
 
     /** The form with a field that cannot be read. */
-    public SubmittedForm refused(FormFaultException wrong) {
+    public SubmittedForm refused(InvalidFormFieldException wrong) {
         return new SubmittedForm(name, fields, wrong.field(), String.valueOf(wrong.getMessage()));
     }
 
     /** The form with a fault that the cluster has found. */
     public SubmittedForm refused(BrokerRefusedException refused) {
         return new SubmittedForm(
-                name, fields, "", RefusalTexts.inWords(refused.error().reason()));
+                name, fields, "", ErrorMessages.inWords(refused.error().reason()));
     }
 
     /** Hands the form to the next page. */

@@ -15,10 +15,10 @@ import java.util.Map;
 public record Confirmation(String title, List<String> consequences, List<String> details, String button, String back) {
 
     /** Ends a request before it has changed anything. The user gets the question as a page. */
-    static final class UnansweredException extends RuntimeException {
+    static final class ConfirmationRequiredException extends RuntimeException {
         private final transient Confirmation question;
 
-        private UnansweredException(Confirmation question) {
+        private ConfirmationRequiredException(Confirmation question) {
             super(question.title(), null, false, false);
             this.question = question;
         }
@@ -52,7 +52,7 @@ public record Confirmation(String title, List<String> consequences, List<String>
     /** Returns only if the user has confirmed the form. */
     public void askUnlessConfirmed(Map<String, String> fields) {
         if (!isConfirmed(fields)) {
-            throw new UnansweredException(this);
+            throw new ConfirmationRequiredException(this);
         }
     }
 }

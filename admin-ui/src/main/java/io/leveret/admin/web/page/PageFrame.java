@@ -20,14 +20,20 @@ public final class PageFrame {
     private final int every;
     private final Instant now;
     private final PageQuery query;
-    private final Supplier<Bar> reading;
-    private @Nullable Bar bar;
+    private final Supplier<StatusBar> reading;
+    private @Nullable StatusBar bar;
 
     /**
      * @param chosenVhost empty for all
      * @param every seconds between refreshes; 0 turns refreshing off
      */
-    PageFrame(SignedInUser user, String chosenVhost, int every, Instant now, PageQuery query, Supplier<Bar> reading) {
+    PageFrame(
+            SignedInUser user,
+            String chosenVhost,
+            int every,
+            Instant now,
+            PageQuery query,
+            Supplier<StatusBar> reading) {
         this.user = user;
         this.chosenVhost = chosenVhost;
         this.every = every;
@@ -43,7 +49,7 @@ public final class PageFrame {
      * @param alarms the titles of alarms and pauses
      * @param vhosts the vhosts that the user may choose
      */
-    record Bar(
+    record StatusBar(
             String clusterName,
             ClusterState cluster,
             Pill health,
@@ -53,8 +59,8 @@ public final class PageFrame {
             String version) {}
 
     /** Asks the cluster on the first call. */
-    Bar bar() {
-        Bar known = bar;
+    StatusBar bar() {
+        StatusBar known = bar;
         if (known == null) {
             known = reading.get();
             bar = known;

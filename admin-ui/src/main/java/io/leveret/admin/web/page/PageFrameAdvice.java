@@ -4,7 +4,7 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ClusterCache;
 import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.cluster.NodeWatch;
+import io.leveret.admin.cluster.NodeMonitor;
 import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.security.SignedInUser;
@@ -36,12 +36,12 @@ class PageFrameAdvice implements ClusterCache {
 
     private final BrokerQueries queries;
     private final QueueList queueList;
-    private final NodeWatch watch;
+    private final NodeMonitor watch;
     private final Clock clock;
-    private final AtomicReference<@Nullable Counted> counted = new AtomicReference<>();
+    private final AtomicReference<@Nullable VerdictCounts> counted = new AtomicReference<>();
     private @Nullable Health last;
 
-    PageFrameAdvice(BrokerQueries queries, QueueList queueList, NodeWatch watch, Clock clock) {
+    PageFrameAdvice(BrokerQueries queries, QueueList queueList, NodeMonitor watch, Clock clock) {
         this.queries = queries;
         this.queueList = queueList;
         this.watch = watch;
@@ -51,7 +51,8 @@ class PageFrameAdvice implements ClusterCache {
     private record Health(long millis, OverviewView overview, ClusterState nodes, List<String> vhosts) {}
 
     /** How many queues of each vhost have each verdict, and the lists that this was computed from. */
-    private record Counted(List<QueueGroup> queues, ClusterState nodes, Map<String, Map<Verdict, Long>> verdicts) {}
+    private record VerdictCounts(
+            List<QueueGroup> queues, ClusterState nodes, Map<String, Map<Verdict, Long>> verdicts) {}
 
     /** A POST usually ends in a redirect, so the cluster is only asked then if the answer is a page. */
     @ModelAttribute("frame")
@@ -71,13 +72,15 @@ class PageFrameAdvice implements ClusterCache {
         return frame;
     }
 
-    private PageFrame.Bar bar(SignedInUser user) {
+    private PageFrame.StatusBar bar(SignedInUser user) {
         Health health = health();
-        return new PageFrame.Bar(
+        return new PageFrame.StatusBar(
                 health.overview().clusterName(),
                 health.nodes(),
                 pill(health.nodes(), user),
-                Alarms.of(health.nodes()).stream().map(Alarms.Banner::title).toList(),
+                AlarmBanners.of(health.nodes()).stream()
+                        .map(AlarmBanners.Banner::title)
+                        .toList(),
                 health.vhosts().stream().filter(user::maySee).toList(),
                 health.overview().node(),
                 health.overview().productVersion());
@@ -119,9 +122,9 @@ class PageFrameAdvice implements ClusterCache {
     @SuppressWarnings("ReferenceEquality") // the lists are compared by identity, which is cheap
     private Map<String, Map<Verdict, Long>> verdictsByVhost(ClusterState nodes) {
         List<QueueGroup> queues = queueList.groups();
-        Counted known = counted.get();
+        VerdictCounts known = counted.get();
         if (known == null || known.queues() != queues || known.nodes() != nodes) {
-            known = new Counted(
+            known = new VerdictCounts(
                     queues,
                     nodes,
                     queues.stream()

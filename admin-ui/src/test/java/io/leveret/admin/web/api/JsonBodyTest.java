@@ -36,7 +36,7 @@ class JsonBodyTest {
     @Test
     void aRequiredFieldMustNotBeNull() {
         byte[] body = "{\"name\":null}".getBytes(StandardCharsets.UTF_8);
-        assertThatThrownBy(() -> JsonBody.of(body).require("name")).isInstanceOf(ApiProblem.class);
+        assertThatThrownBy(() -> JsonBody.of(body).require("name")).isInstanceOf(ApiException.class);
         assertThat(JsonBody.of(body).text("name", "other")).isEqualTo("other");
     }
 

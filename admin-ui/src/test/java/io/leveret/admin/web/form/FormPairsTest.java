@@ -33,7 +33,7 @@ class FormPairsTest {
             })
     void nothingIsDropped(String text, String told) {
         assertThatThrownBy(() -> read(text))
-                .isInstanceOf(FormFaultException.class)
+                .isInstanceOf(InvalidFormFieldException.class)
                 .hasMessageContaining(told);
     }
 }

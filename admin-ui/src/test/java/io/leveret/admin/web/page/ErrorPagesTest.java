@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.WithoutBrowserTest;
-import io.leveret.admin.web.text.RefusalTexts;
+import io.leveret.admin.web.text.ErrorMessages;
 import io.leveret.model.definition.PolicyValidation;
 import java.net.http.HttpResponse;
 import java.util.Map;
@@ -47,7 +47,7 @@ class ErrorPagesTest extends WithoutBrowserTest {
                                 PolicyValidation.checkDefinition(Map.of("ha_mode", "all")),
                                 PolicyValidation.checkDefinition(Map.of("ha-mode", "exactly")),
                                 PolicyValidation.checkPattern("^(x"))
-                        .map(fault -> RefusalTexts.inWords(PolicyValidation.refusal(fault.orElseThrow()))))
+                        .map(fault -> ErrorMessages.inWords(PolicyValidation.refusal(fault.orElseThrow()))))
                 .containsExactly(
                         "“most” is not a valid ha-mode value",
                         "“ha_mode” is not a key of this kind of policy. Check its spelling.",

@@ -32,7 +32,7 @@ public final class ClientChannel implements AutoCloseable {
 
     private static final int REPLICATION_BYTES_MAX = 128 << 20;
 
-    private final ChannelCarrier connection;
+    private final ChannelTransport connection;
     private final int number;
     private final ChannelListener listener;
     private final IncomingContent content;
@@ -47,7 +47,7 @@ public final class ClientChannel implements AutoCloseable {
     /** The parts of a replication answer so far. The reader's thread. */
     private @Nullable ByteArrayOutputStream joined;
 
-    ClientChannel(ChannelCarrier connection, int number, ChannelListener listener, int messageBytesMax) {
+    ClientChannel(ChannelTransport connection, int number, ChannelListener listener, int messageBytesMax) {
         this.connection = connection;
         this.number = number;
         this.listener = listener;

@@ -9,7 +9,7 @@ import io.leveret.node.amqp.wire.FrameSink;
 import io.leveret.node.amqp.wire.Method;
 import io.leveret.node.amqp.wire.ReplyCode;
 import io.leveret.node.runtime.BlockingThread;
-import io.leveret.node.runtime.Containment;
+import io.leveret.node.runtime.FaultIsolation;
 import io.leveret.node.runtime.NodeClock;
 import io.netty.buffer.ByteBuf;
 import java.io.EOFException;
@@ -36,20 +36,21 @@ public final class ClientConnection implements AutoCloseable {
     private static final Duration CLOSED_WITHIN = Duration.ofSeconds(1);
 
     private final FrameSocket socket;
-    private final Handshake.Agreed agreed;
+    private final Handshake.NegotiatedSettings agreed;
     private final int messageBytesMax;
     private final NodeClock clock;
     private final BlockingThread reader = new BlockingThread("bridge-reader", this::broken);
     private final BlockingThread writer = new BlockingThread("bridge-writer", this::broken);
     private final Map<Integer, ClientChannel> channels = new ConcurrentHashMap<>();
     private final CompletableFuture<ClientException> ended = new CompletableFuture<>();
-    private final ChannelCarrier carrier = new Carrier();
+    private final ChannelTransport carrier = new ConnectionTransport();
     private final AtomicBoolean isBeating = new AtomicBoolean();
     private volatile boolean isBlocked;
     /** The channel whose content header was the last frame. The reader's thread. */
     private @Nullable ClientChannel admitting;
 
-    private ClientConnection(FrameSocket socket, Handshake.Agreed agreed, int messageBytesMax, NodeClock clock) {
+    private ClientConnection(
+            FrameSocket socket, Handshake.NegotiatedSettings agreed, int messageBytesMax, NodeClock clock) {
         this.socket = socket;
         this.agreed = agreed;
         this.messageBytesMax = messageBytesMax;
@@ -68,7 +69,7 @@ public final class ClientConnection implements AutoCloseable {
             FrameSocket socket = FrameSocket.connect(settings);
             ClientConnection connection = null;
             try {
-                Handshake.Agreed agreed = new Handshake(socket, settings).perform(name);
+                Handshake.NegotiatedSettings agreed = new Handshake(socket, settings).perform(name);
                 connection = new ClientConnection(socket, agreed, messageBytesMax, clock);
                 connection.reader.execute(connection::read);
                 return connection;
@@ -125,8 +126,8 @@ public final class ClientConnection implements AutoCloseable {
         throw new ClientException("the remote broker's channel_max allows only " + agreed.channelMax() + " channels");
     }
 
-    private final class Carrier implements ChannelCarrier {
-        private void write(Write write) {
+    private final class ConnectionTransport implements ChannelTransport {
+        private void write(WriteTask write) {
             try {
                 write.to(socket);
             } catch (IOException e) {
@@ -135,7 +136,7 @@ public final class ClientConnection implements AutoCloseable {
         }
 
         @Override
-        public void writeLater(Write write) {
+        public void writeLater(WriteTask write) {
             writer.execute(() -> write(write));
         }
 
@@ -161,7 +162,7 @@ public final class ClientConnection implements AutoCloseable {
     }
 
     private void read() {
-        FrameDecoder decoder = new FrameDecoder(new Frames(), FrameSocket.INCOMING_FRAME_BYTES_MAX);
+        FrameDecoder decoder = new FrameDecoder(new FrameHandler(), FrameSocket.INCOMING_FRAME_BYTES_MAX);
         long interval = TimeUnit.SECONDS.toNanos(agreed.heartbeatSeconds());
         long heard = clock.nanoTime();
         long beaten = heard;
@@ -206,7 +207,7 @@ public final class ClientConnection implements AutoCloseable {
         }
     }
 
-    private final class Frames implements FrameSink {
+    private final class FrameHandler implements FrameSink {
         @Override
         public void onMethod(int number, Method method) {
             if (number != 0) {
@@ -247,7 +248,7 @@ public final class ClientConnection implements AutoCloseable {
 
     private void broken(Throwable cause) {
         LOG.error("unexpected error on a connection to a remote broker", cause);
-        end(Containment.reason(cause));
+        end(FaultIsolation.reason(cause));
     }
 
     private void end(String reason) {

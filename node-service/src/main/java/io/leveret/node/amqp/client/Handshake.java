@@ -34,7 +34,7 @@ final class Handshake implements FrameSink {
             "authentication_failure_close");
 
     /** @param clusterName the name that the broker gives itself; empty when it gives none */
-    record Agreed(String clusterName, int channelMax, int frameMax, int heartbeatSeconds) {}
+    record NegotiatedSettings(String clusterName, int channelMax, int frameMax, int heartbeatSeconds) {}
 
     private final FrameSocket socket;
     private final ClientSettings settings;
@@ -47,13 +47,13 @@ final class Handshake implements FrameSink {
     }
 
     /** @param name what the other broker shows as the name of the connection */
-    Agreed perform(String name) throws IOException, ClientException {
+    NegotiatedSettings perform(String name) throws IOException, ClientException {
         socket.write(ProtocolHeader.spoken());
         ConnectionMethod.Start start = expect(ConnectionMethod.Start.class);
         String mechanism = mechanism(start);
         send(new ConnectionMethod.StartOk(properties(name), mechanism, response(mechanism), "en_US"));
         ConnectionMethod.Tune tune = expect(ConnectionMethod.Tune.class);
-        Agreed agreed = new Agreed(
+        NegotiatedSettings agreed = new NegotiatedSettings(
                 Objects.toString(start.serverProperties().get("cluster_name"), ""),
                 lower(lower(settings.channelMax(), CHANNELS_MAX), tune.channelMax()),
                 Math.max(FRAME_BYTES_MIN, lower(lower(settings.frameMax(), FRAME_BYTES_MAX), tune.frameMax())),

@@ -9,13 +9,13 @@ import io.leveret.node.amqp.wire.ReplicationMethod;
 import io.leveret.node.amqp.wire.ReplyCode;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.vhost.BrokerException;
-import io.leveret.node.clients.ChannelCommands;
-import io.leveret.node.clients.ChannelPublisher;
-import io.leveret.node.clients.ChannelPublisher.Content;
 import io.leveret.node.clients.ChannelStatistics;
 import io.leveret.node.clients.ConnectionContext;
 import io.leveret.node.clients.ConnectionRegistry;
-import io.leveret.node.clients.OpenChannel;
+import io.leveret.node.clients.channel.ChannelCommands;
+import io.leveret.node.clients.channel.ChannelPublisher;
+import io.leveret.node.clients.channel.ChannelPublisher.IncomingPublish;
+import io.leveret.node.clients.channel.OpenChannel;
 import io.netty.buffer.ByteBuf;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletionStage;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *   <li><em>Closed</em>: the channel has ended, and its number is free.
  * </ul>
  */
-final class AmqpChannel implements MethodChannel, ChannelCommands.Runner {
+final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
     /** The command that ends the channel after all others, when the client has closed its connection. */
     private static final Object LEAVE = new Object();
 
@@ -46,7 +46,7 @@ final class AmqpChannel implements MethodChannel, ChannelCommands.Runner {
     private final OpenChannel parts;
     private final ChannelPublisher publisher;
 
-    private final ChannelDispatch dispatch;
+    private final MethodDispatcher dispatch;
     private final ChannelCommands commands;
     private State state = State.OPEN;
     private boolean isLeaving;
@@ -72,14 +72,14 @@ final class AmqpChannel implements MethodChannel, ChannelCommands.Runner {
                 connection.bodies(),
                 this::onBodyRefused,
                 publisher::isDestinationStalled);
-        dispatch = new ChannelDispatch(
+        dispatch = new MethodDispatcher(
                 this,
                 connection,
                 new ChannelTopology(this, context, parts),
                 parts.consumers(),
                 publisher,
                 parts.transaction(),
-                new ChannelReplication(this, context, connection),
+                new ReplicationRequestAssembler(this, context, connection),
                 this::closeByClient);
         usedAtMillis = context.clock().currentTimeMillis();
     }
@@ -142,7 +142,7 @@ final class AmqpChannel implements MethodChannel, ChannelCommands.Runner {
         fail(error);
     }
 
-    private void offerContent(@Nullable Content content) {
+    private void offerContent(@Nullable IncomingPublish content) {
         if (content != null) {
             commands.offer(
                     immediate == null ? content : immediate, content.message().memoryBytes());
@@ -162,7 +162,7 @@ final class AmqpChannel implements MethodChannel, ChannelCommands.Runner {
     @Override
     public void run(Object command) {
         usedAtMillis = publisher.isInBatch() ? usedAtMillis : context.clock().currentTimeMillis();
-        if (command instanceof Content content) {
+        if (command instanceof IncomingPublish content) {
             currentId = BasicMethod.Publish.ID;
             publisher.publish(content);
         } else if (command == LEAVE) {
@@ -188,7 +188,7 @@ final class AmqpChannel implements MethodChannel, ChannelCommands.Runner {
 
     @Override
     public void failed(Throwable cause) {
-        fail(Faults.translate(cause));
+        fail(AmqpExceptionTranslator.translate(cause));
     }
 
     private void fail(AmqpException fault) {

@@ -3,7 +3,7 @@ package io.leveret.node.amqp.server;
 import io.leveret.node.amqp.wire.AmqpException;
 import io.leveret.node.clients.IncomingBodies;
 
-/** A connection as its channels see it, beyond its {@link ConnectionContext}. Used on its event loop. */
+/** A connection as its channels see it, beyond its {@code ConnectionContext}. Used on its event loop. */
 interface AmqpConnection {
     FrameOutput frames();
 
@@ -22,7 +22,7 @@ interface AmqpConnection {
     boolean isGone();
 
     /** The client is the replication link of another cluster. @return what answers it */
-    ReplicationRequests replicates();
+    ReplicationRequestHandler replicates();
 
     /** A channel has ended: its number is free. */
     void released(int channel);

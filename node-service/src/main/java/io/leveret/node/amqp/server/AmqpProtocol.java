@@ -12,11 +12,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** AMQP 0-9-1 for clients, and for the replication links of other clusters. */
-public record AmqpProtocol(AmqpServerConfig config, ReplicationRequests replication) implements ClientProtocol {
-    private static final Names NAMES = new Names("AMQP", "AMQP 0-9-1", "{0,9,1}", LoginAttempts.AMQP);
+public record AmqpProtocol(AmqpServerConfig config, ReplicationRequestHandler replication) implements ClientProtocol {
+    private static final DisplayNames NAMES = new DisplayNames("AMQP", "AMQP 0-9-1", "{0,9,1}", LoginAttempts.AMQP);
 
     @Override
-    public Names names() {
+    public DisplayNames names() {
         return NAMES;
     }
 

@@ -10,24 +10,24 @@ import io.leveret.node.broker.auth.AccessRefusedException;
 import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.vhost.QueueDeclaration;
 import io.leveret.node.broker.vhost.ReplyAddress;
-import io.leveret.node.clients.ChannelPublisher;
-import io.leveret.node.clients.ChannelQueues;
 import io.leveret.node.clients.ConnectionContext;
-import io.leveret.node.clients.DirectReplies;
-import io.leveret.node.clients.OpenChannel;
+import io.leveret.node.clients.channel.ChannelPublisher;
+import io.leveret.node.clients.channel.ChannelQueues;
+import io.leveret.node.clients.channel.DirectReplies;
+import io.leveret.node.clients.channel.OpenChannel;
 
 /**
  * Declares, binds and deletes exchanges and queues for a channel. Checks permissions and answers the client; {@link
  * io.leveret.node.broker.vhost.VirtualHost} has the rules. Used on the connection's event loop.
  */
 final class ChannelTopology {
-    private final MethodChannel channel;
+    private final AmqpChannelContext channel;
     private final ConnectionContext context;
     private final ChannelQueues queues;
     private final ChannelPublisher publisher;
     private final DirectReplies replies;
 
-    ChannelTopology(MethodChannel channel, ConnectionContext context, OpenChannel parts) {
+    ChannelTopology(AmqpChannelContext channel, ConnectionContext context, OpenChannel parts) {
         this.queues = parts.queues();
         this.channel = channel;
         this.context = context;

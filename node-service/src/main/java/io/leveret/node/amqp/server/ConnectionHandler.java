@@ -12,6 +12,7 @@ import io.leveret.node.broker.auth.Login;
 import io.leveret.node.broker.vhost.VirtualHost;
 import io.leveret.node.clients.BrokerServices;
 import io.leveret.node.clients.ChannelStatistics;
+import io.leveret.node.clients.ClientLogin;
 import io.leveret.node.clients.ClientProtocol;
 import io.leveret.node.clients.ClientServer;
 import io.leveret.node.clients.ConnectionContext;
@@ -19,14 +20,13 @@ import io.leveret.node.clients.ConnectionRegistry;
 import io.leveret.node.clients.ConnectionStatistics;
 import io.leveret.node.clients.DrainTimeout;
 import io.leveret.node.clients.Endpoints;
-import io.leveret.node.clients.Entrance;
 import io.leveret.node.clients.HeartbeatTimer;
-import io.leveret.node.clients.HeldAnswer;
 import io.leveret.node.clients.IncomingBodies;
+import io.leveret.node.clients.LoginDelay;
 import io.leveret.node.clients.OpenConnection;
 import io.leveret.node.clients.PublishWindow;
-import io.leveret.node.clients.PublisherBlock;
-import io.leveret.node.clients.ReadPauses;
+import io.leveret.node.clients.PublisherBlocker;
+import io.leveret.node.clients.ReadCoalescer;
 import io.leveret.node.clients.ReadingGate;
 import io.leveret.node.clients.SendBuffer;
 import io.leveret.node.runtime.Cancellable;
@@ -60,7 +60,7 @@ final class ConnectionHandler
     private final Channel socket;
     private final Endpoints endpoints;
     private final AmqpServerConfig config;
-    private final ReplicationRequests replication;
+    private final ReplicationRequestHandler replication;
     private final ConnectionRegistry registry;
     private final SerialExecutor executor;
     private final SendBuffer buffer;
@@ -70,10 +70,10 @@ final class ConnectionHandler
     private final PublishWindow window;
     private final IncomingBodies bodies;
     private final ReadingGate reading;
-    private final ReadPauses pauses;
+    private final ReadCoalescer pauses;
 
     private final HeartbeatTimer heartbeats;
-    private final HeldAnswer held;
+    private final LoginDelay held;
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
     private final long connectedAtMillis;
     private ConnectionState state = ConnectionState.HEADER;
@@ -83,13 +83,13 @@ final class ConnectionHandler
     private Cancellable timeout;
     private @Nullable ConnectionContext context;
     private @Nullable ChannelTable channels;
-    private @Nullable PublisherBlock block;
+    private @Nullable PublisherBlocker block;
 
     ConnectionHandler(
             Channel socket,
-            ClientProtocol.Names names,
+            ClientProtocol.DisplayNames names,
             AmqpServerConfig config,
-            ReplicationRequests replication,
+            ReplicationRequestHandler replication,
             ClientServer server,
             SerialExecutor executor) {
         BrokerServices services = server.services();
@@ -104,7 +104,7 @@ final class ConnectionHandler
         this.window = new PublishWindow(services.memory(), services.isCongested(), executor);
         this.reading = new ReadingGate(socket, window);
         this.bodies = new IncomingBodies(window, executor, reading);
-        this.pauses = new ReadPauses(reading, executor, clock);
+        this.pauses = new ReadCoalescer(reading, executor, clock);
         this.buffer = new SendBuffer(socket, executor, reading, services.spool(), this::writable, this::giveUp);
         this.out = new FrameOutput(buffer);
         this.heartbeats = new HeartbeatTimer(
@@ -112,7 +112,7 @@ final class ConnectionHandler
                 out::heartbeat,
                 () -> new HeartbeatTimer.Traffic(out.sentFrames(), receivedBytes, reading.isReading()),
                 () -> giveUp("missed heartbeats"));
-        this.held = new HeldAnswer(services.authenticator(), endpoints.remote().getAddress(), executor, clock);
+        this.held = new LoginDelay(services.authenticator(), endpoints.remote().getAddress(), executor, clock);
         this.decoder = new FrameDecoder(this, AmqpServerConfig.FRAME_BYTES_MAX);
         this.handshake = new Handshake(config, server, this);
         this.connectedAtMillis = clock.currentTimeMillis();
@@ -230,7 +230,7 @@ final class ConnectionHandler
             if (refusal != null) {
                 refuse.accept(ReplyCode.NOT_ALLOWED, refusal);
             } else if (state == ConnectionState.RUNNING) {
-                LOG.info("connection {} updated its secret, reason: {}", name(), Entrance.shown(update.reason()));
+                LOG.info("connection {} updated its secret, reason: {}", name(), ClientLogin.shown(update.reason()));
                 send(new ConnectionMethod.UpdateSecretOk());
             }
         };
@@ -358,7 +358,7 @@ final class ConnectionHandler
         context = open;
         channels =
                 new ChannelTable(registry, open, this, handshake.agreed().channelMax(), config.settleTimeoutMillis());
-        block = new PublisherBlock(registry, open, this::tellBlocked);
+        block = new PublisherBlocker(registry, open, this::tellBlocked);
         state = ConnectionState.RUNNING;
         send(new ConnectionMethod.OpenOk());
         LOG.info("connection {} opened: user '{}', vhost '{}'", endpoints.name(), login.user(), vhost.name());
@@ -433,7 +433,7 @@ final class ConnectionHandler
     public void logRefusedBody(String reason) {
         if (!hasLoggedRefusedBody) {
             hasLoggedRefusedBody = true;
-            LOG.warn("connection {} of user '{}' lost a publish: {}", name(), Entrance.shown(user()), reason);
+            LOG.warn("connection {} of user '{}' lost a publish: {}", name(), ClientLogin.shown(user()), reason);
         }
     }
 
@@ -443,7 +443,7 @@ final class ConnectionHandler
     }
 
     @Override
-    public ReplicationRequests replicates() {
+    public ReplicationRequestHandler replicates() {
         isReplicating = true;
         return replication;
     }
@@ -537,14 +537,14 @@ final class ConnectionHandler
                 endpoints,
                 context,
                 handshake.agreed(),
-                new ConnectionStatistics.Figures(
+                new ConnectionStatistics.ConnectionCounters(
                         connectedAtMillis,
                         shown,
                         channels == null ? 0 : channels.size(),
                         receivedBytes,
                         decoder.frames(),
                         out.sentFrames(),
-                        ConnectionStatistics.Publishing.of(reading, bodies)),
+                        ConnectionStatistics.PublishMemoryUsage.of(reading, bodies)),
                 buffer);
     }
 

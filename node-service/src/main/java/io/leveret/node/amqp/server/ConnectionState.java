@@ -6,7 +6,7 @@ enum ConnectionState {
     HEADER,
     /** See {@link Handshake}. This counts into the time for the header. */
     HANDSHAKE,
-    /** Channels may be open. The {@link ReadingGate} bounds how much is read. */
+    /** Channels may be open. The {@code ReadingGate} bounds how much is read. */
     RUNNING,
     /** The client has sent connection.close. Its earlier commands complete, and its exclusive queues are deleted. */
     LEAVING,

@@ -8,9 +8,9 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.Property;
 import io.leveret.node.broker.message.PropertyIndex;
 import io.leveret.node.broker.vhost.PublishPath;
-import io.leveret.node.clients.ChannelPublisher.Content;
-import io.leveret.node.clients.DirectReplies;
 import io.leveret.node.clients.IncomingBodies;
+import io.leveret.node.clients.channel.ChannelPublisher.IncomingPublish;
+import io.leveret.node.clients.channel.DirectReplies;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 import java.util.Objects;
@@ -75,7 +75,7 @@ final class ContentAssembler implements IncomingBodies.BodyListener {
 
     /** @return the complete publish when the message has no body, otherwise null */
     @Nullable
-    Content header(int classId, long bodySize, byte[] properties) {
+    IncomingPublish header(int classId, long bodySize, byte[] properties) {
         if (method == null) {
             throw methodExpected();
         } else if (hasHeader) {
@@ -102,7 +102,7 @@ final class ContentAssembler implements IncomingBodies.BodyListener {
 
     /** @return the complete publish when this was its last body frame, otherwise null */
     @Nullable
-    Content body(ByteBuf in, int start, int length) {
+    IncomingPublish body(ByteBuf in, int start, int length) {
         if (method == null) {
             throw methodExpected();
         } else if (!hasHeader) {
@@ -161,12 +161,12 @@ final class ContentAssembler implements IncomingBodies.BodyListener {
         releaseReservation();
     }
 
-    private Content finish(BasicMethod.Publish publish) {
+    private IncomingPublish finish(BasicMethod.Publish publish) {
         method = null;
         Message message = new Message(publish.exchange(), publish.routingKey(), header, body, isPersistent);
         body = EMPTY;
         releaseReservation();
-        return new Content(message, publish.isMandatory(), isPlain);
+        return new IncomingPublish(message, publish.isMandatory(), isPlain);
     }
 
     /** Keeps the properties of the last message when these are the same, as with most publishers. */

@@ -3,7 +3,7 @@ package io.leveret.node.amqp.server;
 import io.leveret.node.amqp.wire.DeliverTemplate;
 import io.leveret.node.amqp.wire.FrameEncoder;
 import io.leveret.node.amqp.wire.Method;
-import io.leveret.node.broker.message.CopyHeaders;
+import io.leveret.node.broker.message.CcHeaders;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.clients.SendBuffer;
 import io.netty.buffer.ByteBuf;
@@ -50,7 +50,7 @@ final class FrameOutput {
     }
 
     private void content(int channel, Message message) {
-        FrameEncoder.writeHeader(out.open(), channel, CopyHeaders.shown(message));
+        FrameEncoder.writeHeader(out.open(), channel, CcHeaders.shown(message));
         sentFrames += 2;
         byte[] body = message.body();
         if (body.length >= SendBuffer.LARGE_BODY_BYTES) {

@@ -7,10 +7,10 @@ import io.leveret.node.amqp.wire.ReplyCode;
 import io.leveret.node.broker.auth.Login;
 import io.leveret.node.broker.vhost.VirtualHost;
 import io.leveret.node.broker.vhost.VirtualHosts;
+import io.leveret.node.clients.ClientLogin;
 import io.leveret.node.clients.ClientServer;
 import io.leveret.node.clients.ConnectionStatistics;
 import io.leveret.node.clients.Endpoints;
-import io.leveret.node.clients.Entrance;
 import io.leveret.node.runtime.SerialExecutor;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * looked up) → open-ok. An unexpected method, or limits above the offered ones, close the socket without an answer: a
  * client that does not follow the protocol would not understand it. Used on the connection's event loop.
  */
-final class Handshake implements Entrance.Visitor {
+final class Handshake implements ClientLogin.LoginCallback {
 
     static final String OUT_OF_TURN = "did not complete the AMQP handshake";
 
@@ -34,7 +34,7 @@ final class Handshake implements Entrance.Visitor {
 
     private final AmqpServerConfig config;
     private final VirtualHosts vhosts;
-    private final Entrance entrance;
+    private final ClientLogin entrance;
     private final Host host;
     private Step step = Step.START_OK;
     private String mechanism = "";
@@ -86,7 +86,7 @@ final class Handshake implements Entrance.Visitor {
     Handshake(AmqpServerConfig config, ClientServer server, Host host) {
         this.config = config;
         this.vhosts = server.services().vhosts();
-        this.entrance = new Entrance(server, host.endpoints(), host.executor(), this);
+        this.entrance = new ClientLogin(server, host.endpoints(), host.executor(), this);
         this.host = host;
     }
 
@@ -133,7 +133,8 @@ final class Handshake implements Entrance.Visitor {
                 entrance.failedWithoutUser();
                 host.refuseLogin(
                         "",
-                        "cannot log in by mechanism '" + Entrance.shown(mechanism) + "', or its response is malformed",
+                        "cannot log in by mechanism '" + ClientLogin.shown(mechanism)
+                                + "', or its response is malformed",
                         null);
                 return;
             }
@@ -150,7 +151,7 @@ final class Handshake implements Entrance.Visitor {
                     config.channelMax(), AmqpServerConfig.FRAME_BYTES_MAX, config.heartbeatSeconds()));
             return;
         }
-        String why = "failed to log in as user '" + Entrance.shown(user) + "' by " + mechanism;
+        String why = "failed to log in as user '" + ClientLogin.shown(user) + "' by " + mechanism;
         host.refuseLogin(
                 user,
                 why,
@@ -184,7 +185,7 @@ final class Handshake implements Entrance.Visitor {
         entrance.enter(who, name, clientProperties, vhost -> host.opened(who, vhost));
     }
 
-    Entrance entrance() {
+    ClientLogin entrance() {
         return entrance;
     }
 
@@ -194,7 +195,7 @@ final class Handshake implements Entrance.Visitor {
     }
 
     @Override
-    public void refuse(Entrance.Refusal kind, String reason) {
+    public void refuse(ClientLogin.RejectionReason kind, String reason) {
         ReplyCode code = switch (kind) {
             case NODE_CLOSED -> ReplyCode.CONNECTION_FORCED;
             case OVERLOADED -> ReplyCode.RESOURCE_ERROR;
@@ -207,7 +208,7 @@ final class Handshake implements Entrance.Visitor {
 
     @Override
     public void failed(Throwable thrown) {
-        host.refuse(Faults.translate(thrown));
+        host.refuse(AmqpExceptionTranslator.translate(thrown));
     }
 
     /** Whether the client has announced this capability. */
@@ -226,8 +227,8 @@ final class Handshake implements Entrance.Visitor {
         return "py-amqp".equals(clientProperties.get("product"));
     }
 
-    ConnectionStatistics.Agreed agreed() {
-        return new ConnectionStatistics.Agreed(
+    ConnectionStatistics.NegotiatedParameters agreed() {
+        return new ConnectionStatistics.NegotiatedParameters(
                 mechanism, clientProperties, channelMax, frameBytesMax, heartbeatSeconds);
     }
 }

@@ -16,7 +16,7 @@ public sealed interface AccessMethod extends Method {
 
         @Override
         public void write(ByteBuf out) {
-            Fields.writeShortString(out, realm);
+            FieldWriter.writeShortString(out, realm);
             out.writeByte(0);
         }
     }

@@ -21,7 +21,7 @@ public sealed interface BasicMethod extends Method {
         public void write(ByteBuf out) {
             out.writeInt(prefetchSize);
             out.writeShort(prefetchCount);
-            Fields.writeBits(out, isGlobal);
+            FieldWriter.writeBits(out, isGlobal);
         }
     }
 
@@ -51,10 +51,10 @@ public sealed interface BasicMethod extends Method {
         @Override
         public void write(ByteBuf out) {
             out.writeShort(0);
-            Fields.writeShortString(out, queue);
-            Fields.writeShortString(out, consumerTag);
-            Fields.writeBits(out, isNoLocal, isNoAck, isExclusive, isNoWait);
-            Fields.writeTable(out, arguments);
+            FieldWriter.writeShortString(out, queue);
+            FieldWriter.writeShortString(out, consumerTag);
+            FieldWriter.writeBits(out, isNoLocal, isNoAck, isExclusive, isNoWait);
+            FieldWriter.writeTable(out, arguments);
         }
     }
 
@@ -67,7 +67,7 @@ public sealed interface BasicMethod extends Method {
 
         @Override
         public void write(ByteBuf out) {
-            Fields.writeShortString(out, consumerTag);
+            FieldWriter.writeShortString(out, consumerTag);
         }
     }
 
@@ -81,8 +81,8 @@ public sealed interface BasicMethod extends Method {
 
         @Override
         public void write(ByteBuf out) {
-            Fields.writeShortString(out, consumerTag);
-            Fields.writeBits(out, isNoWait);
+            FieldWriter.writeShortString(out, consumerTag);
+            FieldWriter.writeBits(out, isNoWait);
         }
     }
 
@@ -95,14 +95,14 @@ public sealed interface BasicMethod extends Method {
 
         @Override
         public void write(ByteBuf out) {
-            Fields.writeShortString(out, consumerTag);
+            FieldWriter.writeShortString(out, consumerTag);
         }
     }
 
     /** Client: publishes a message; its content follows. */
     record Publish(String exchange, String routingKey, boolean isMandatory, boolean isImmediate)
             implements BasicMethod {
-        public static final int ID = Methods.id(Publish.class);
+        public static final int ID = MethodRegistry.id(Publish.class);
 
         static Publish read(MethodReader in) {
             in.shortInt();
@@ -115,9 +115,9 @@ public sealed interface BasicMethod extends Method {
         @Override
         public void write(ByteBuf out) {
             out.writeShort(0);
-            Fields.writeShortString(out, exchange);
-            Fields.writeShortString(out, routingKey);
-            Fields.writeBits(out, isMandatory, isImmediate);
+            FieldWriter.writeShortString(out, exchange);
+            FieldWriter.writeShortString(out, routingKey);
+            FieldWriter.writeBits(out, isMandatory, isImmediate);
         }
     }
 
@@ -134,9 +134,9 @@ public sealed interface BasicMethod extends Method {
         @Override
         public void write(ByteBuf out) {
             out.writeShort(replyCode);
-            Fields.writeShortString(out, replyText);
-            Fields.writeShortString(out, exchange);
-            Fields.writeShortString(out, routingKey);
+            FieldWriter.writeShortString(out, replyText);
+            FieldWriter.writeShortString(out, exchange);
+            FieldWriter.writeShortString(out, routingKey);
         }
     }
 
@@ -154,11 +154,11 @@ public sealed interface BasicMethod extends Method {
 
         @Override
         public void write(ByteBuf out) {
-            Fields.writeShortString(out, consumerTag);
+            FieldWriter.writeShortString(out, consumerTag);
             out.writeLong(deliveryTag);
-            Fields.writeBits(out, isRedelivered);
-            Fields.writeShortString(out, exchange);
-            Fields.writeShortString(out, routingKey);
+            FieldWriter.writeBits(out, isRedelivered);
+            FieldWriter.writeShortString(out, exchange);
+            FieldWriter.writeShortString(out, routingKey);
         }
     }
 
@@ -174,8 +174,8 @@ public sealed interface BasicMethod extends Method {
         @Override
         public void write(ByteBuf out) {
             out.writeShort(0);
-            Fields.writeShortString(out, queue);
-            Fields.writeBits(out, isNoAck);
+            FieldWriter.writeShortString(out, queue);
+            FieldWriter.writeBits(out, isNoAck);
         }
     }
 
@@ -194,9 +194,9 @@ public sealed interface BasicMethod extends Method {
         @Override
         public void write(ByteBuf out) {
             out.writeLong(deliveryTag);
-            Fields.writeBits(out, isRedelivered);
-            Fields.writeShortString(out, exchange);
-            Fields.writeShortString(out, routingKey);
+            FieldWriter.writeBits(out, isRedelivered);
+            FieldWriter.writeShortString(out, exchange);
+            FieldWriter.writeShortString(out, routingKey);
             out.writeInt(messageCount);
         }
     }
@@ -225,7 +225,7 @@ public sealed interface BasicMethod extends Method {
         @Override
         public void write(ByteBuf out) {
             out.writeLong(deliveryTag);
-            Fields.writeBits(out, isMultiple);
+            FieldWriter.writeBits(out, isMultiple);
         }
     }
 
@@ -240,7 +240,7 @@ public sealed interface BasicMethod extends Method {
         @Override
         public void write(ByteBuf out) {
             out.writeLong(deliveryTag);
-            Fields.writeBits(out, isRequeue);
+            FieldWriter.writeBits(out, isRequeue);
         }
     }
 
@@ -253,7 +253,7 @@ public sealed interface BasicMethod extends Method {
 
         @Override
         public void write(ByteBuf out) {
-            Fields.writeBits(out, isRequeue);
+            FieldWriter.writeBits(out, isRequeue);
         }
     }
 
@@ -266,7 +266,7 @@ public sealed interface BasicMethod extends Method {
 
         @Override
         public void write(ByteBuf out) {
-            Fields.writeBits(out, isRequeue);
+            FieldWriter.writeBits(out, isRequeue);
         }
     }
 
@@ -284,7 +284,7 @@ public sealed interface BasicMethod extends Method {
         @Override
         public void write(ByteBuf out) {
             out.writeLong(deliveryTag);
-            Fields.writeBits(out, isMultiple, isRequeue);
+            FieldWriter.writeBits(out, isMultiple, isRequeue);
         }
     }
 }

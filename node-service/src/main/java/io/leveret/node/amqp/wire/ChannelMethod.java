@@ -41,7 +41,7 @@ public sealed interface ChannelMethod extends Method {
 
         @Override
         public void write(ByteBuf out) {
-            Fields.writeBits(out, isActive);
+            FieldWriter.writeBits(out, isActive);
         }
     }
 
@@ -54,7 +54,7 @@ public sealed interface ChannelMethod extends Method {
 
         @Override
         public void write(ByteBuf out) {
-            Fields.writeBits(out, isActive);
+            FieldWriter.writeBits(out, isActive);
         }
     }
 
@@ -71,7 +71,7 @@ public sealed interface ChannelMethod extends Method {
         @Override
         public void write(ByteBuf out) {
             out.writeShort(replyCode);
-            Fields.writeShortString(out, replyText);
+            FieldWriter.writeShortString(out, replyText);
             out.writeShort(failedClassId);
             out.writeShort(failedMethodId);
         }

@@ -15,7 +15,7 @@ public sealed interface ConfirmMethod extends Method {
 
         @Override
         public void write(ByteBuf out) {
-            Fields.writeBits(out, isNoWait);
+            FieldWriter.writeBits(out, isNoWait);
         }
     }
 

@@ -29,9 +29,9 @@ public sealed interface ConnectionMethod extends Method {
         public void write(ByteBuf out) {
             out.writeByte(versionMajor);
             out.writeByte(versionMinor);
-            Fields.writeTable(out, serverProperties);
-            Fields.writeLongString(out, mechanisms);
-            Fields.writeLongString(out, locales);
+            FieldWriter.writeTable(out, serverProperties);
+            FieldWriter.writeLongString(out, mechanisms);
+            FieldWriter.writeLongString(out, locales);
         }
     }
 
@@ -48,10 +48,10 @@ public sealed interface ConnectionMethod extends Method {
 
         @Override
         public void write(ByteBuf out) {
-            Fields.writeTable(out, clientProperties);
-            Fields.writeShortString(out, mechanism);
-            Fields.writeLongString(out, response);
-            Fields.writeShortString(out, locale);
+            FieldWriter.writeTable(out, clientProperties);
+            FieldWriter.writeShortString(out, mechanism);
+            FieldWriter.writeLongString(out, response);
+            FieldWriter.writeShortString(out, locale);
         }
     }
 
@@ -64,7 +64,7 @@ public sealed interface ConnectionMethod extends Method {
 
         @Override
         public void write(ByteBuf out) {
-            Fields.writeLongString(out, challenge);
+            FieldWriter.writeLongString(out, challenge);
         }
     }
 
@@ -77,7 +77,7 @@ public sealed interface ConnectionMethod extends Method {
 
         @Override
         public void write(ByteBuf out) {
-            Fields.writeLongString(out, response);
+            FieldWriter.writeLongString(out, response);
         }
     }
 
@@ -126,9 +126,9 @@ public sealed interface ConnectionMethod extends Method {
 
         @Override
         public void write(ByteBuf out) {
-            Fields.writeShortString(out, virtualHost);
+            FieldWriter.writeShortString(out, virtualHost);
             out.writeByte(0);
-            Fields.writeBits(out, false);
+            FieldWriter.writeBits(out, false);
         }
     }
 
@@ -158,7 +158,7 @@ public sealed interface ConnectionMethod extends Method {
         @Override
         public void write(ByteBuf out) {
             out.writeShort(replyCode);
-            Fields.writeShortString(out, replyText);
+            FieldWriter.writeShortString(out, replyText);
             out.writeShort(failedClassId);
             out.writeShort(failedMethodId);
         }
@@ -176,7 +176,7 @@ public sealed interface ConnectionMethod extends Method {
 
         @Override
         public void write(ByteBuf out) {
-            Fields.writeShortString(out, reason);
+            FieldWriter.writeShortString(out, reason);
         }
     }
 
@@ -193,8 +193,8 @@ public sealed interface ConnectionMethod extends Method {
 
         @Override
         public void write(ByteBuf out) {
-            Fields.writeLongString(out, newSecret);
-            Fields.writeShortString(out, reason);
+            FieldWriter.writeLongString(out, newSecret);
+            FieldWriter.writeShortString(out, reason);
         }
     }
 

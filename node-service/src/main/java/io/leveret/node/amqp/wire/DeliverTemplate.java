@@ -41,7 +41,7 @@ public final class DeliverTemplate {
         bytes.put((byte) FrameType.METHOD)
                 .putShort((short) channel)
                 .putInt(payload)
-                .putInt(Methods.id(BasicMethod.Deliver.class));
+                .putInt(MethodRegistry.id(BasicMethod.Deliver.class));
         bytes.put((byte) consumerTag.length).put(consumerTag).putLong(0).put((byte) 0);
         bytes.put((byte) first.length).put(first).put((byte) second.length).put(second);
         return bytes.put((byte) FrameType.END);

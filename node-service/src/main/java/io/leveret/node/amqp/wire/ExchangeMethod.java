@@ -39,10 +39,10 @@ public sealed interface ExchangeMethod extends Method {
         @Override
         public void write(ByteBuf out) {
             out.writeShort(0);
-            Fields.writeShortString(out, exchange);
-            Fields.writeShortString(out, type);
-            Fields.writeBits(out, isPassive, isDurable, isAutoDelete, isInternal, isNoWait);
-            Fields.writeTable(out, arguments);
+            FieldWriter.writeShortString(out, exchange);
+            FieldWriter.writeShortString(out, type);
+            FieldWriter.writeBits(out, isPassive, isDurable, isAutoDelete, isInternal, isNoWait);
+            FieldWriter.writeTable(out, arguments);
         }
     }
 
@@ -61,8 +61,8 @@ public sealed interface ExchangeMethod extends Method {
         @Override
         public void write(ByteBuf out) {
             out.writeShort(0);
-            Fields.writeShortString(out, exchange);
-            Fields.writeBits(out, isIfUnused, isNoWait);
+            FieldWriter.writeShortString(out, exchange);
+            FieldWriter.writeBits(out, isIfUnused, isNoWait);
         }
     }
 
@@ -90,11 +90,11 @@ public sealed interface ExchangeMethod extends Method {
         @Override
         public void write(ByteBuf out) {
             out.writeShort(0);
-            Fields.writeShortString(out, destination);
-            Fields.writeShortString(out, source);
-            Fields.writeShortString(out, routingKey);
-            Fields.writeBits(out, isNoWait);
-            Fields.writeTable(out, arguments);
+            FieldWriter.writeShortString(out, destination);
+            FieldWriter.writeShortString(out, source);
+            FieldWriter.writeShortString(out, routingKey);
+            FieldWriter.writeBits(out, isNoWait);
+            FieldWriter.writeTable(out, arguments);
         }
     }
 
@@ -122,11 +122,11 @@ public sealed interface ExchangeMethod extends Method {
         @Override
         public void write(ByteBuf out) {
             out.writeShort(0);
-            Fields.writeShortString(out, destination);
-            Fields.writeShortString(out, source);
-            Fields.writeShortString(out, routingKey);
-            Fields.writeBits(out, isNoWait);
-            Fields.writeTable(out, arguments);
+            FieldWriter.writeShortString(out, destination);
+            FieldWriter.writeShortString(out, source);
+            FieldWriter.writeShortString(out, routingKey);
+            FieldWriter.writeBits(out, isNoWait);
+            FieldWriter.writeTable(out, arguments);
         }
     }
 

@@ -20,8 +20,8 @@ public final class FrameDecoder {
 
     private final FrameSink sink;
     private final MethodReader reader = new MethodReader(Unpooled.EMPTY_BUFFER);
-    private final RepeatedBytes publishBytes = new RepeatedBytes();
-    private final RepeatedBytes properties = new RepeatedBytes();
+    private final ByteArrayInterner publishBytes = new ByteArrayInterner();
+    private final ByteArrayInterner properties = new ByteArrayInterner();
     private @Nullable Method lastPublish;
     private int frameBytesMax;
     private boolean isLost;
@@ -137,12 +137,12 @@ public final class FrameDecoder {
         reader.start(in, end);
         Method method;
         try {
-            method = Methods.read(classId, methodId, reader);
+            method = MethodRegistry.read(classId, methodId, reader);
             if (!reader.isAtEnd()) {
-                throw MethodReader.Truncated.INSTANCE;
+                throw MethodReader.TruncatedException.INSTANCE;
             }
-        } catch (MethodReader.Truncated e) {
-            String octets = Octets.numbers(in.slice(start + 4, end - start - 4));
+        } catch (MethodReader.TruncatedException e) {
+            String octets = ErlangBinaryFormatter.numbers(in.slice(start + 4, end - start - 4));
             throw AmqpException.connection(ReplyCode.FRAME_ERROR, "cannot decode " + octets)
                     .at(classId, methodId);
         } catch (AmqpException e) {
@@ -184,11 +184,12 @@ public final class FrameDecoder {
     }
 
     private static AmqpException unexpected(int type, ByteBuf payload) {
-        return AmqpException.connection(ReplyCode.UNEXPECTED_FRAME, "type " + type + ", " + Octets.snippet(payload));
+        return AmqpException.connection(
+                ReplyCode.UNEXPECTED_FRAME, "type " + type + ", " + ErlangBinaryFormatter.snippet(payload));
     }
 
     private static AmqpException frameError(int type, ByteBuf payload, String what) {
         return AmqpException.connection(
-                ReplyCode.FRAME_ERROR, "type " + type + ", " + Octets.snippet(payload) + ": " + what);
+                ReplyCode.FRAME_ERROR, "type " + type + ", " + ErlangBinaryFormatter.snippet(payload) + ": " + what);
     }
 }

@@ -15,7 +15,7 @@ public sealed interface Method
                 ReplicationMethod {
     /** Class id in the high 16 bits, method id in the low ones. */
     default int id() {
-        return Methods.id(getClass());
+        return MethodRegistry.id(getClass());
     }
 
     /** Writes the arguments, if the method has any. */

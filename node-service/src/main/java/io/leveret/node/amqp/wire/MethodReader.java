@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the arguments of a method from a buffer. Each connection has one reader, which it uses for all methods. */
 final class MethodReader {
-    private final ShortStrings names = new ShortStrings();
-    private final byte[] scratch = new byte[Fields.SHORT_STRING_BYTES_MAX];
+    private final ShortStringCache names = new ShortStringCache();
+    private final byte[] scratch = new byte[FieldWriter.SHORT_STRING_BYTES_MAX];
     private ByteBuf in;
     private int end;
 
@@ -49,7 +49,7 @@ final class MethodReader {
     byte[] longString() {
         int length = longInt();
         if (length < 0) {
-            throw Truncated.INSTANCE;
+            throw TruncatedException.INSTANCE;
         }
         ByteBuf buffer = need(length);
         byte[] bytes = new byte[length];
@@ -109,16 +109,16 @@ final class MethodReader {
 
     private ByteBuf need(int bytes) {
         if (end - in.readerIndex() < bytes) {
-            throw Truncated.INSTANCE;
+            throw TruncatedException.INSTANCE;
         }
         return in;
     }
 
     /** The arguments end too early. The frame decoder reports the error, because it has the bytes. */
-    static final class Truncated extends RuntimeException {
-        static final Truncated INSTANCE = new Truncated();
+    static final class TruncatedException extends RuntimeException {
+        static final TruncatedException INSTANCE = new TruncatedException();
 
-        private Truncated() {
+        private TruncatedException() {
             super("truncated", null, false, false);
         }
     }

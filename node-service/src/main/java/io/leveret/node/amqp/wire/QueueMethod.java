@@ -36,9 +36,9 @@ public sealed interface QueueMethod extends Method {
         @Override
         public void write(ByteBuf out) {
             out.writeShort(0);
-            Fields.writeShortString(out, queue);
-            Fields.writeBits(out, isPassive, isDurable, isExclusive, isAutoDelete, isNoWait);
-            Fields.writeTable(out, arguments);
+            FieldWriter.writeShortString(out, queue);
+            FieldWriter.writeBits(out, isPassive, isDurable, isExclusive, isAutoDelete, isNoWait);
+            FieldWriter.writeTable(out, arguments);
         }
     }
 
@@ -53,7 +53,7 @@ public sealed interface QueueMethod extends Method {
 
         @Override
         public void write(ByteBuf out) {
-            Fields.writeShortString(out, queue);
+            FieldWriter.writeShortString(out, queue);
             out.writeInt(messageCount);
             out.writeInt(consumerCount);
         }
@@ -76,11 +76,11 @@ public sealed interface QueueMethod extends Method {
         @Override
         public void write(ByteBuf out) {
             out.writeShort(0);
-            Fields.writeShortString(out, queue);
-            Fields.writeShortString(out, exchange);
-            Fields.writeShortString(out, routingKey);
-            Fields.writeBits(out, isNoWait);
-            Fields.writeTable(out, arguments);
+            FieldWriter.writeShortString(out, queue);
+            FieldWriter.writeShortString(out, exchange);
+            FieldWriter.writeShortString(out, routingKey);
+            FieldWriter.writeBits(out, isNoWait);
+            FieldWriter.writeTable(out, arguments);
         }
     }
 
@@ -99,8 +99,8 @@ public sealed interface QueueMethod extends Method {
         @Override
         public void write(ByteBuf out) {
             out.writeShort(0);
-            Fields.writeShortString(out, queue);
-            Fields.writeBits(out, isNoWait);
+            FieldWriter.writeShortString(out, queue);
+            FieldWriter.writeBits(out, isNoWait);
         }
     }
 
@@ -129,8 +129,8 @@ public sealed interface QueueMethod extends Method {
         @Override
         public void write(ByteBuf out) {
             out.writeShort(0);
-            Fields.writeShortString(out, queue);
-            Fields.writeBits(out, isIfUnused, isIfEmpty, isNoWait);
+            FieldWriter.writeShortString(out, queue);
+            FieldWriter.writeBits(out, isIfUnused, isIfEmpty, isNoWait);
         }
     }
 
@@ -162,10 +162,10 @@ public sealed interface QueueMethod extends Method {
         @Override
         public void write(ByteBuf out) {
             out.writeShort(0);
-            Fields.writeShortString(out, queue);
-            Fields.writeShortString(out, exchange);
-            Fields.writeShortString(out, routingKey);
-            Fields.writeTable(out, arguments);
+            FieldWriter.writeShortString(out, queue);
+            FieldWriter.writeShortString(out, exchange);
+            FieldWriter.writeShortString(out, routingKey);
+            FieldWriter.writeTable(out, arguments);
         }
     }
 

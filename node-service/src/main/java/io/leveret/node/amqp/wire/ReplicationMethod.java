@@ -31,7 +31,7 @@ public record ReplicationMethod(boolean isLast, byte[] bytes) implements Method 
 
     @Override
     public void write(ByteBuf out) {
-        Fields.writeBits(out, isLast);
-        Fields.writeLongString(out, bytes);
+        FieldWriter.writeBits(out, isLast);
+        FieldWriter.writeLongString(out, bytes);
     }
 }

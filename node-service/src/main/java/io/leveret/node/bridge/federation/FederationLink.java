@@ -4,16 +4,16 @@ import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.Creator;
-import io.leveret.node.bridge.AckMode;
-import io.leveret.node.bridge.BridgePlan;
-import io.leveret.node.bridge.BridgeRights;
-import io.leveret.node.bridge.BrokerAddress;
-import io.leveret.node.bridge.Route;
-import io.leveret.node.bridge.SourcePlace;
-import io.leveret.node.bridge.SourceSettings;
-import io.leveret.node.bridge.Stamp;
-import io.leveret.node.bridge.TargetSettings;
-import io.leveret.node.bridge.UpstreamBinding;
+import io.leveret.node.bridge.plan.AckMode;
+import io.leveret.node.bridge.plan.BridgeEndpoints;
+import io.leveret.node.bridge.plan.BridgePermissions;
+import io.leveret.node.bridge.plan.BridgePlan;
+import io.leveret.node.bridge.plan.BrokerAddress;
+import io.leveret.node.bridge.plan.MessageTransformer;
+import io.leveret.node.bridge.plan.SourceSettings;
+import io.leveret.node.bridge.plan.SourceSpec;
+import io.leveret.node.bridge.plan.TargetSettings;
+import io.leveret.node.bridge.plan.UpstreamBinding;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +60,7 @@ public sealed interface FederationLink extends BridgePlan {
     }
 
     @Override
-    default void checkAuthor(BridgeRights rights) {
+    default void checkAuthor(BridgePermissions rights) {
         rights.checkSource(upstream().authors().chooser(), from());
     }
 
@@ -78,7 +78,7 @@ public sealed interface FederationLink extends BridgePlan {
      *
      * @param cluster the name of this cluster, or the one that it shares with the other cluster of its pair
      */
-    record OfExchange(VhostName vhost, String name, Upstream upstream, String cluster) implements FederationLink {
+    record ExchangeLink(VhostName vhost, String name, Upstream upstream, String cluster) implements FederationLink {
         /** The name of the exchange at the upstream. */
         String remoteName() {
             return upstream.exchange() == null ? name : upstream.exchange();
@@ -101,7 +101,7 @@ public sealed interface FederationLink extends BridgePlan {
 
         @Override
         public SourceSettings from() {
-            SourcePlace copy = new SourcePlace.Copy(
+            SourceSpec copy = new SourceSpec.FederatedExchange(
                     remoteName(),
                     new ExchangeName(vhost, name),
                     queue(),
@@ -117,19 +117,19 @@ public sealed interface FederationLink extends BridgePlan {
         }
 
         @Override
-        public Stamp stamp(Route route) {
-            return new ExchangeStamp(this, route);
+        public MessageTransformer stamp(BridgeEndpoints route) {
+            return new FederatedExchangeTransformer(this, route);
         }
 
         @Override
         public Set<UpstreamBinding> bindings(DefinitionsImage image, String suffix) {
-            return new BoundFrom(cluster, new ExchangeName(vhost, name), suffix, upstream.hopsMax())
+            return new BindingPropagator(cluster, new ExchangeName(vhost, name), suffix, upstream.hopsMax())
                     .upstream(image.bindingsFrom(new ExchangeName(vhost, name)));
         }
     }
 
     /** Consumers of a queue here also get messages of a queue at the upstream, while they have nothing else to do. */
-    record OfQueue(VhostName vhost, String name, Upstream upstream, boolean isDurable, boolean isAutoDelete)
+    record QueueLink(VhostName vhost, String name, Upstream upstream, boolean isDurable, boolean isAutoDelete)
             implements FederationLink {
         /** Consumers at the upstream go first. */
         private static final Map<String, Object> LAST = Map.of("x-priority", -1);
@@ -147,7 +147,7 @@ public sealed interface FederationLink extends BridgePlan {
 
         @Override
         public SourceSettings from() {
-            SourcePlace queue = new SourcePlace.Queue(remoteName(), isDurable, isAutoDelete, Map.of());
+            SourceSpec queue = new SourceSpec.Queue(remoteName(), isDurable, isAutoDelete, Map.of());
             return new SourceSettings(
                     upstream.addresses(), queue, LAST, upstream.prefetch(), SourceSettings.FOREVER, true);
         }
@@ -163,8 +163,8 @@ public sealed interface FederationLink extends BridgePlan {
         }
 
         @Override
-        public Stamp stamp(Route route) {
-            return new QueueStamp(this, route);
+        public MessageTransformer stamp(BridgeEndpoints route) {
+            return new FederatedQueueTransformer(this, route);
         }
     }
 }

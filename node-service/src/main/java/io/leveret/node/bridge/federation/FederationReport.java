@@ -3,7 +3,7 @@ package io.leveret.node.bridge.federation;
 import io.leveret.model.view.FederationLinkView;
 import io.leveret.node.bridge.BridgeProgress.Snapshot;
 import io.leveret.node.bridge.BridgeProgress.State;
-import io.leveret.node.bridge.Plans;
+import io.leveret.node.bridge.plan.Plans;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.zip.CRC32;
@@ -28,8 +28,8 @@ public final class FederationReport {
      */
     public static FederationLinkView view(
             String task, FederationLink link, @Nullable String node, @Nullable Snapshot progress) {
-        FederationLink.OfExchange ofExchange = link instanceof FederationLink.OfExchange exchange ? exchange : null;
-        FederationLink.OfQueue ofQueue = link instanceof FederationLink.OfQueue queue ? queue : null;
+        FederationLink.ExchangeLink ofExchange = link instanceof FederationLink.ExchangeLink exchange ? exchange : null;
+        FederationLink.QueueLink ofQueue = link instanceof FederationLink.QueueLink queue ? queue : null;
         var address = progress == null || progress.from() == null
                 ? link.upstream().addresses().get(0)
                 : progress.from();
@@ -56,7 +56,7 @@ public final class FederationReport {
     /** The record of links that cannot be planned. */
     public static FederationLinkView view(Plans.Failure failure) {
         Plans.Subject links = failure.subject();
-        boolean isOfQueue = Federation.isOfQueue(links);
+        boolean isOfQueue = FederationPlanner.isOfQueue(links);
         String exchange = isOfQueue ? null : links.name();
         String queue = isOfQueue ? links.name() : null;
         return new FederationLinkView(

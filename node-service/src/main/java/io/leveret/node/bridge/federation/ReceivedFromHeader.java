@@ -1,6 +1,6 @@
 package io.leveret.node.bridge.federation;
 
-import io.leveret.node.bridge.BrokerAddress;
+import io.leveret.node.bridge.plan.BrokerAddress;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.MessagePropertiesBuilder;

@@ -1,8 +1,8 @@
 package io.leveret.node.bridge.federation;
 
 import io.leveret.model.definition.Creator;
-import io.leveret.node.bridge.AckMode;
-import io.leveret.node.bridge.BrokerAddress;
+import io.leveret.node.bridge.plan.AckMode;
+import io.leveret.node.bridge.plan.BrokerAddress;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Upstream(
         String name,
-        Authors authors,
+        LinkUsers authors,
         List<BrokerAddress> addresses,
         @Nullable String exchange,
         @Nullable String queue,
@@ -41,10 +41,10 @@ record Upstream(
      * @param chooser counts there, too: the author of a set that names another exchange or queue than the upstream does
      * @param writer at the federated exchange or queue
      */
-    record Authors(
+    record LinkUsers(
             @Nullable Creator reader,
             @Nullable Creator chooser,
             @Nullable Creator writer) {
-        static final Authors OPERATOR = new Authors(null, null, null);
+        static final LinkUsers OPERATOR = new LinkUsers(null, null, null);
     }
 }

@@ -3,9 +3,9 @@ package io.leveret.node.bridge.federation;
 import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
-import io.leveret.node.bridge.AckMode;
-import io.leveret.node.bridge.BrokerAddress;
-import io.leveret.node.bridge.BrokerAddress.InvalidAddressException;
+import io.leveret.node.bridge.plan.AckMode;
+import io.leveret.node.bridge.plan.BrokerAddress;
+import io.leveret.node.bridge.plan.BrokerAddress.InvalidAddressException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,24 +27,24 @@ public final class UpstreamReader {
     private static final int PREFETCH_MAX = 65_535;
     private static final int RECONNECT_SECONDS = 5;
 
-    private record Key(String wanted, Predicate<Object> isValid) {}
+    private record KeyRule(String wanted, Predicate<Object> isValid) {}
 
-    private static final Key NUMBER = new Key(
+    private static final KeyRule NUMBER = new KeyRule(
             "a number from 0",
             value -> value instanceof Number number
                     && number.longValue() >= 0
                     && number.longValue() <= Integer.MAX_VALUE);
-    private static final Key TEXT = new Key("a string", String.class::isInstance);
-    private static final Key SHORT_TEXT =
-            new Key("a string of up to 255 bytes", value -> value instanceof String text && ShortString.fits(text));
-    private static final Key FLAG = new Key("true or false", Boolean.class::isInstance);
+    private static final KeyRule TEXT = new KeyRule("a string", String.class::isInstance);
+    private static final KeyRule SHORT_TEXT =
+            new KeyRule("a string of up to 255 bytes", value -> value instanceof String text && ShortString.fits(text));
+    private static final KeyRule FLAG = new KeyRule("true or false", Boolean.class::isInstance);
 
-    private static final Map<String, Key> KEYS = Map.ofEntries(
+    private static final Map<String, KeyRule> KEYS = Map.ofEntries(
             Map.entry("prefetch-count", NUMBER),
             Map.entry("reconnect-delay", NUMBER),
             Map.entry("max-hops", NUMBER),
-            Map.entry("expires", new Key("a number of milliseconds", Number.class::isInstance)),
-            Map.entry("message-ttl", new Key("a number of milliseconds", Number.class::isInstance)),
+            Map.entry("expires", new KeyRule("a number of milliseconds", Number.class::isInstance)),
+            Map.entry("message-ttl", new KeyRule("a number of milliseconds", Number.class::isInstance)),
             Map.entry("exchange", SHORT_TEXT),
             Map.entry("queue", SHORT_TEXT),
             Map.entry("consumer-tag", SHORT_TEXT),
@@ -59,8 +59,8 @@ public final class UpstreamReader {
 
     private UpstreamReader() {}
 
-    private static Key oneOf(String... words) {
-        return new Key("one of " + String.join(", ", words), List.of(words)::contains);
+    private static KeyRule oneOf(String... words) {
+        return new KeyRule("one of " + String.join(", ", words), List.of(words)::contains);
     }
 
     /** What is wrong with a parameter of one of the two components, one sentence each; empty when it is valid. */
@@ -107,7 +107,7 @@ public final class UpstreamReader {
 
     private static void check(Map<?, ?> value, String mandatory, String name, List<String> faults) {
         new TreeMap<>(value).forEach((key, given) -> {
-            Key known = KEYS.get(String.valueOf(key));
+            KeyRule known = KEYS.get(String.valueOf(key));
             if (known != null && (given == null || !known.isValid().test(given))) {
                 faults.add(key + " should be " + known.wanted() + ", actually was " + given);
             } else if (known == null && !key.equals(mandatory)) {
@@ -145,7 +145,7 @@ public final class UpstreamReader {
      * @param overrides may be empty
      * @return null when the parameter is not valid: it came from metadata of another version
      */
-    static @Nullable Upstream read(ParameterDefinition parameter, Map<?, ?> overrides, Upstream.Authors authors) {
+    static @Nullable Upstream read(ParameterDefinition parameter, Map<?, ?> overrides, Upstream.LinkUsers authors) {
         if (!faults(parameter).isEmpty()) {
             return null;
         }
@@ -159,7 +159,7 @@ public final class UpstreamReader {
         } else {
             copy(values, "ha-policy", arguments, "x-ha-policy");
         }
-        arguments.put(Federation.PURPOSE, Federation.FEDERATION);
+        arguments.put(FederationPlanner.PURPOSE, FederationPlanner.FEDERATION);
         int prefetch = number(values, "prefetch-count", PREFETCH);
         return new Upstream(
                 parameter.name(),

@@ -3,15 +3,15 @@ package io.leveret.node.bridge.migration;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.Creator;
 import io.leveret.model.definition.QueueDefinition;
-import io.leveret.node.bridge.AckMode;
-import io.leveret.node.bridge.BridgePlan;
-import io.leveret.node.bridge.BridgeRights;
-import io.leveret.node.bridge.BrokerAddress;
-import io.leveret.node.bridge.Route;
-import io.leveret.node.bridge.SourcePlace;
-import io.leveret.node.bridge.SourceSettings;
-import io.leveret.node.bridge.Stamp;
-import io.leveret.node.bridge.TargetSettings;
+import io.leveret.node.bridge.plan.AckMode;
+import io.leveret.node.bridge.plan.BridgeEndpoints;
+import io.leveret.node.bridge.plan.BridgePermissions;
+import io.leveret.node.bridge.plan.BridgePlan;
+import io.leveret.node.bridge.plan.BrokerAddress;
+import io.leveret.node.bridge.plan.MessageTransformer;
+import io.leveret.node.bridge.plan.SourceSettings;
+import io.leveret.node.bridge.plan.SourceSpec;
+import io.leveret.node.bridge.plan.TargetSettings;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +66,7 @@ public record MigrationLink(
 
     @Override
     public SourceSettings from() {
-        SourcePlace place = new SourcePlace.Existing(name().value(), queue.isAutoDelete());
+        SourceSpec place = new SourceSpec.ExistingQueue(name().value(), queue.isAutoDelete());
         return new SourceSettings(isBack ? here() : there, place, LAST, PREFETCH, SourceSettings.FOREVER, true);
     }
 
@@ -93,7 +93,7 @@ public record MigrationLink(
 
     /** A migration spans all vhosts, so it takes the tag instead of permissions. */
     @Override
-    public void checkAuthor(BridgeRights rights) {
+    public void checkAuthor(BridgePermissions rights) {
         rights.of(author).administer("the migration");
     }
 
@@ -108,8 +108,8 @@ public record MigrationLink(
     }
 
     @Override
-    public Stamp stamp(Route route) {
-        return isBack ? MigrationStamps.back(name().value()) : (taken, nowMillis) -> taken.message();
+    public MessageTransformer stamp(BridgeEndpoints route) {
+        return isBack ? MigrationTransformers.back(name().value()) : (taken, nowMillis) -> taken.message();
     }
 
     /** The bridge runs where its messages are stored. */

@@ -2,8 +2,8 @@ package io.leveret.node.bridge.migration;
 
 import io.leveret.model.Causes;
 import io.leveret.model.PercentEncoding;
-import io.leveret.node.bridge.BrokerAddress;
-import io.leveret.node.bridge.HostUri;
+import io.leveret.node.bridge.plan.BrokerAddress;
+import io.leveret.node.bridge.plan.HostUri;
 import io.leveret.node.tls.ClientTls;
 import java.io.IOException;
 import java.io.InputStream;

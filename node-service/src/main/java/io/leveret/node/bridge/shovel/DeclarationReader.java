@@ -1,10 +1,10 @@
 package io.leveret.node.bridge.shovel;
 
 import io.leveret.model.ShortString;
-import io.leveret.node.bridge.Declarations;
-import io.leveret.node.bridge.NewExchange;
-import io.leveret.node.bridge.SourcePlace;
-import io.leveret.node.bridge.UpstreamBinding;
+import io.leveret.node.bridge.plan.Declarations;
+import io.leveret.node.bridge.plan.ExchangeSpec;
+import io.leveret.node.bridge.plan.SourceSpec;
+import io.leveret.node.bridge.plan.UpstreamBinding;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,16 +46,16 @@ final class DeclarationReader {
         Declarations.Step step = switch (text("method", "")) {
             case "queue.declare" -> queue(isSource);
             case "exchange.declare" ->
-                new Declarations.OfExchange(new NewExchange(
+                new Declarations.ExchangeStep(new ExchangeSpec(
                         text("exchange", ""),
                         text("type", "direct"),
                         flag("durable"),
                         flag("auto_delete"),
                         flag("internal"),
                         arguments()));
-            case "queue.bind" -> new Declarations.OfBinding(text("exchange", ""), text("queue", ""), true, binding());
+            case "queue.bind" -> new Declarations.BindingStep(text("exchange", ""), text("queue", ""), true, binding());
             case "exchange.bind" ->
-                new Declarations.OfBinding(text("source", ""), text("destination", ""), false, binding());
+                new Declarations.BindingStep(text("source", ""), text("destination", ""), false, binding());
             default ->
                 throw new IllegalArgumentException(
                         "the method must be queue.declare, exchange.declare, queue.bind or exchange.bind");
@@ -75,7 +75,8 @@ final class DeclarationReader {
             }
             fields.remove("exclusive"); // it is in any case
         }
-        return new Declarations.OfQueue(new SourcePlace.Queue(name, flag("durable"), flag("auto_delete"), arguments()));
+        return new Declarations.QueueStep(
+                new SourceSpec.Queue(name, flag("durable"), flag("auto_delete"), arguments()));
     }
 
     private UpstreamBinding binding() {

@@ -2,17 +2,17 @@ package io.leveret.node.bridge.shovel;
 
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.Creator;
-import io.leveret.node.bridge.AckMode;
-import io.leveret.node.bridge.ApiAddress;
-import io.leveret.node.bridge.BridgePlan;
-import io.leveret.node.bridge.BridgeRights;
-import io.leveret.node.bridge.BrokerAddress;
-import io.leveret.node.bridge.Declarations;
-import io.leveret.node.bridge.Route;
-import io.leveret.node.bridge.SourcePlace;
-import io.leveret.node.bridge.SourceSettings;
-import io.leveret.node.bridge.Stamp;
-import io.leveret.node.bridge.TargetSettings;
+import io.leveret.node.bridge.plan.AckMode;
+import io.leveret.node.bridge.plan.ApiAddress;
+import io.leveret.node.bridge.plan.BridgeEndpoints;
+import io.leveret.node.bridge.plan.BridgePermissions;
+import io.leveret.node.bridge.plan.BridgePlan;
+import io.leveret.node.bridge.plan.BrokerAddress;
+import io.leveret.node.bridge.plan.Declarations;
+import io.leveret.node.bridge.plan.MessageTransformer;
+import io.leveret.node.bridge.plan.SourceSettings;
+import io.leveret.node.bridge.plan.SourceSpec;
+import io.leveret.node.bridge.plan.TargetSettings;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +31,7 @@ public record ShovelDefinition(
         @Nullable Creator creator,
         SourceSettings from,
         TargetSettings to,
-        ShovelChanges changes,
+        ShovelPublishOptions changes,
         AckMode ackMode,
         int reconnectSeconds,
         boolean isPaused,
@@ -70,12 +70,12 @@ public record ShovelDefinition(
     /** The queue at the source; null when there is an exchange. */
     @Nullable
     String sourceQueue() {
-        return from.place() instanceof SourcePlace.Queue queue ? queue.name() : null;
+        return from.place() instanceof SourceSpec.Queue queue ? queue.name() : null;
     }
 
     /** The exchange at the source; null when there is a queue. */
-    SourcePlace.@Nullable Exchange sourceExchange() {
-        return from.place() instanceof SourcePlace.Exchange exchange ? exchange : null;
+    SourceSpec.@Nullable Exchange sourceExchange() {
+        return from.place() instanceof SourceSpec.Exchange exchange ? exchange : null;
     }
 
     @Override
@@ -105,7 +105,7 @@ public record ShovelDefinition(
 
     /** A link to an active cluster imports users and permissions from there. */
     @Override
-    public void checkAuthor(BridgeRights rights) {
+    public void checkAuthor(BridgePermissions rights) {
         if (definitions != null) {
             rights.of(creator).administer("src-definitions-uri");
         }
@@ -116,12 +116,12 @@ public record ShovelDefinition(
     }
 
     @Override
-    public Stamp stamp(Route route) {
-        return new ShovelStamp(to, changes, changes.isNamingShovel() ? entry(route) : null);
+    public MessageTransformer stamp(BridgeEndpoints route) {
+        return new ShovelTransformer(to, changes, changes.isNamingShovel() ? entry(route) : null);
     }
 
     /** What the header {@code x-shovelled} tells of this shovel. */
-    private Map<String, Object> entry(Route route) {
+    private Map<String, Object> entry(BridgeEndpoints route) {
         Map<String, Object> entry = new LinkedHashMap<>();
         entry.put("shovelled-by", route.clusterName());
         entry.put("shovel-type", type());
@@ -130,7 +130,7 @@ public record ShovelDefinition(
         entry.put("src-uri", route.from().shown());
         entry.put("dest-uri", route.to().shown());
         putIfKnown(entry, "src-queue", sourceQueue());
-        SourcePlace.Exchange exchange = sourceExchange();
+        SourceSpec.Exchange exchange = sourceExchange();
         putIfKnown(entry, "src-exchange", exchange == null ? null : exchange.name());
         putIfKnown(entry, "src-exchange-key", exchange == null ? null : exchange.bindingKey());
         putIfKnown(entry, "dest-queue", to.queue());

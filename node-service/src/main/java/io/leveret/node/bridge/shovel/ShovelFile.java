@@ -2,7 +2,7 @@ package io.leveret.node.bridge.shovel;
 
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
-import io.leveret.node.bridge.Declarations;
+import io.leveret.node.bridge.plan.Declarations;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,14 +3,14 @@ package io.leveret.node.bridge.shovel;
 import io.leveret.model.ShortString;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.QueueKind;
-import io.leveret.node.bridge.AckMode;
-import io.leveret.node.bridge.ApiAddress;
-import io.leveret.node.bridge.BrokerAddress;
-import io.leveret.node.bridge.BrokerAddress.InvalidAddressException;
-import io.leveret.node.bridge.Declarations;
-import io.leveret.node.bridge.SourcePlace;
-import io.leveret.node.bridge.SourceSettings;
-import io.leveret.node.bridge.TargetSettings;
+import io.leveret.node.bridge.plan.AckMode;
+import io.leveret.node.bridge.plan.ApiAddress;
+import io.leveret.node.bridge.plan.BrokerAddress;
+import io.leveret.node.bridge.plan.BrokerAddress.InvalidAddressException;
+import io.leveret.node.bridge.plan.Declarations;
+import io.leveret.node.bridge.plan.SourceSettings;
+import io.leveret.node.bridge.plan.SourceSpec;
+import io.leveret.node.bridge.plan.TargetSettings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -114,7 +114,7 @@ public final class ShovelReader {
         AckMode mode = ackMode();
         TargetSettings to = new TargetSettings(
                 addresses("dest-uri"), name("dest-queue"), name("dest-exchange"), object("dest-queue-args"), false);
-        ShovelChanges changes = new ShovelChanges(
+        ShovelPublishOptions changes = new ShovelPublishOptions(
                 name("dest-exchange-key"),
                 properties(),
                 flag("dest-add-forward-headers"),
@@ -137,7 +137,7 @@ public final class ShovelReader {
 
     private Declarations expected(String flag, String queueKey) {
         return flag(flag) && values.get(queueKey) instanceof String queue && !queue.isEmpty()
-                ? new Declarations(List.of(new Declarations.Expected(queue)))
+                ? new Declarations(List.of(new Declarations.PredeclaredQueueStep(queue)))
                 : Declarations.NONE;
     }
 
@@ -170,9 +170,9 @@ public final class ShovelReader {
         long prefetch = number("src-prefetch-count", PREFETCH, 0, PREFETCH_MAX);
         String queue = name("src-queue");
         Map<String, Object> arguments = object("src-queue-args");
-        SourcePlace place = queue != null
-                ? new SourcePlace.Queue(queue, true, false, arguments)
-                : new SourcePlace.Exchange(
+        SourceSpec place = queue != null
+                ? new SourceSpec.Queue(queue, true, false, arguments)
+                : new SourceSpec.Exchange(
                         Objects.requireNonNullElse(name("src-exchange"), ""),
                         Objects.requireNonNullElse(name("src-exchange-key"), ""),
                         arguments);
@@ -188,7 +188,7 @@ public final class ShovelReader {
     private Map<String, Object> properties() {
         Map<String, Object> properties = object("dest-publish-properties");
         for (String each : new TreeSet<>(properties.keySet())) {
-            String fault = ShovelStamp.fault(each, properties.get(each));
+            String fault = ShovelTransformer.fault(each, properties.get(each));
             if (fault != null) {
                 faults.add(fault);
             }

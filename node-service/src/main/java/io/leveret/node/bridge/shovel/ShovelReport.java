@@ -4,8 +4,8 @@ import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.view.ShovelView;
 import io.leveret.node.bridge.BridgeProgress;
-import io.leveret.node.bridge.BrokerAddress;
-import io.leveret.node.bridge.SourcePlace;
+import io.leveret.node.bridge.plan.BrokerAddress;
+import io.leveret.node.bridge.plan.SourceSpec;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +26,7 @@ public final class ShovelReport {
         boolean isRunning = progress.state() == BridgeProgress.State.RUNNING;
         BrokerAddress from = progress.from();
         BrokerAddress to = progress.to();
-        SourcePlace.Exchange exchange = definition.sourceExchange();
+        SourceSpec.Exchange exchange = definition.sourceExchange();
         return new ShovelView(
                 node,
                 progress.since(),
@@ -65,7 +65,7 @@ public final class ShovelReport {
 
     /** A dynamic shovel that no node runs. @param isPaused an operator has paused it */
     public static ShovelView idle(ParameterDefinition parameter, boolean isPaused) {
-        return idle(parameter.vhost(), parameter.name(), isPaused, null, Shovels.failure(parameter));
+        return idle(parameter.vhost(), parameter.name(), isPaused, null, ShovelPlanner.failure(parameter));
     }
 
     /** A dynamic shovel of a passive vhost. */

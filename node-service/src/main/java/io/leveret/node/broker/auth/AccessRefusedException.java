@@ -2,7 +2,7 @@ package io.leveret.node.broker.auth;
 
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
-import io.leveret.node.broker.definitions.Replication;
+import io.leveret.node.broker.definitions.VhostReplicationState;
 import org.jspecify.annotations.Nullable;
 
 /** A user lacks a permission. {@code getMessage()} is the sentence after the name of AMQP's reply code 403. */
@@ -23,7 +23,7 @@ public final class AccessRefusedException extends RuntimeException {
     }
 
     AccessRefusedException(VhostName passive) {
-        super(Replication.refusal(passive), null, false, false);
+        super(VhostReplicationState.refusal(passive), null, false, false);
         this.isPassive = true;
         this.outage = null;
     }

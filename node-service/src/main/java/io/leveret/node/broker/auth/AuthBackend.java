@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * A source of users and their rights, as {@code auth_backends} names them. Any thread, and no method blocks.
  *
  * <p>A stage fails with {@link BackendUnavailableException} when the backend cannot tell, which is never a refusal.
- * {@link GuardedBackend} adds the overall timeout, the sharing of equal requests, the cache and the health state.
+ * {@link ResilientAuthBackend} adds the overall timeout, the sharing of equal requests, the cache and the health state.
  *
  * <p>{@code notes} takes sentences for {@code explain_login}. Neither they nor a reason may contain a password or token.
  */
@@ -31,7 +31,7 @@ public interface AuthBackend extends AutoCloseable {
     }
 
     /** What an account may do. This backend has made the account, perhaps on another node. */
-    Rights rights(Account account);
+    Authorizer rights(Account account);
 
     /** Fails if the backend's server is not usable now. It needs no user. */
     CompletionStage<Void> probe();
@@ -44,7 +44,7 @@ public interface AuthBackend extends AutoCloseable {
         return false;
     }
 
-    /** Whether answers depend on {@link Question#peerHost}. Otherwise clients at different addresses share them. */
+    /** Whether answers depend on {@link AccessCheck#peerHost}. Otherwise clients at different addresses share them. */
     default boolean usesPeerHost() {
         return false;
     }

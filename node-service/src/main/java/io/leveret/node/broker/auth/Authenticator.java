@@ -33,7 +33,7 @@ public final class Authenticator implements AutoCloseable {
     private final ChainSettings settings;
     private final NodeClock clock;
     private final InternalBackend internal;
-    private final Map<String, GuardedBackend> external = new LinkedHashMap<>();
+    private final Map<String, ResilientAuthBackend> external = new LinkedHashMap<>();
     private final LoginAttempts attempts = new LoginAttempts();
     private final LoginThrottle throttle = new LoginThrottle();
 
@@ -49,8 +49,8 @@ public final class Authenticator implements AutoCloseable {
         this.internal = new InternalBackend(permissions, hashing);
         settings.backends()
                 .forEach((name, each) -> external.put(
-                        name, new GuardedBackend(each.open(clock::currentTimeMillis), settings, clock, timer)));
-        external.values().forEach(GuardedBackend::startProbing);
+                        name, new ResilientAuthBackend(each.open(clock::currentTimeMillis), settings, clock, timer)));
+        external.values().forEach(ResilientAuthBackend::startProbing);
     }
 
     /** The login attempts of this node, for listings. Each protocol server counts its own. */
@@ -67,7 +67,7 @@ public final class Authenticator implements AutoCloseable {
         return settings.chain();
     }
 
-    public List<GuardedBackend> externalBackends() {
+    public List<ResilientAuthBackend> externalBackends() {
         return List.copyOf(external.values());
     }
 
@@ -151,8 +151,8 @@ public final class Authenticator implements AutoCloseable {
     }
 
     /** One answer for a login, with notes and past the cache. */
-    public CompletionStage<Boolean> explain(Login login, Question question, Consumer<String> notes) {
-        Rights rights = backendRights(login);
+    public CompletionStage<Boolean> explain(Login login, AccessCheck question, Consumer<String> notes) {
+        Authorizer rights = backendRights(login);
         Boolean known = rights.known(question);
         return known == null
                 ? guarded(login.link().authz()).ask(login.account(), rights, question, notes)
@@ -160,19 +160,20 @@ public final class Authenticator implements AutoCloseable {
     }
 
     /** @throws BackendUnavailableException if the login is from another node, and this one lacks its backend */
-    public Rights backendRights(Login login) {
+    public Authorizer backendRights(Login login) {
         return backend(login.link().authz()).rights(login.account());
     }
 
     /** The rights for one connection or request. Throws as {@link #backendRights} does. */
-    public UserRights rightsOf(Login login) {
-        Rights rights = backendRights(login);
-        GuardedBackend backend = external.get(login.link().authz());
-        RecentAnswers asked = backend == null
+    public PermissionChecker rightsOf(Login login) {
+        Authorizer rights = backendRights(login);
+        ResilientAuthBackend backend = external.get(login.link().authz());
+        AccessDecisionCache asked = backend == null
                 ? null
-                : new RecentAnswers(
-                        question -> backend.ask(login.account(), rights, question, GuardedBackend.NO_NOTES), clock);
-        return UserRights.of(permissions, new Subject(login, rights, asked, () -> isExpired(login)));
+                : new AccessDecisionCache(
+                        question -> backend.ask(login.account(), rights, question, ResilientAuthBackend.NO_NOTES),
+                        clock);
+        return PermissionChecker.of(permissions, new Subject(login, rights, asked, () -> isExpired(login)));
     }
 
     public boolean isExpired(Login login) {
@@ -183,8 +184,8 @@ public final class Authenticator implements AutoCloseable {
         return name.equals(AuthBackend.INTERNAL) ? internal : guarded(name);
     }
 
-    private GuardedBackend guarded(String name) {
-        GuardedBackend backend = external.get(name);
+    private ResilientAuthBackend guarded(String name) {
+        ResilientAuthBackend backend = external.get(name);
         if (backend == null) {
             throw new BackendUnavailableException(name, "it is not in auth_backends on every node");
         }
@@ -193,6 +194,6 @@ public final class Authenticator implements AutoCloseable {
 
     @Override
     public void close() {
-        external.values().forEach(GuardedBackend::close);
+        external.values().forEach(ResilientAuthBackend::close);
     }
 }

@@ -97,7 +97,7 @@ final class InternalBackend implements AuthBackend {
     }
 
     @Override
-    public Rights rights(Account account) {
+    public Authorizer rights(Account account) {
         return permissions.rights(account.name());
     }
 

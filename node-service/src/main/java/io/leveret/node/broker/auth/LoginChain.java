@@ -143,17 +143,19 @@ public final class LoginChain {
     private CompletionStage<LoginResult> step(
             String backend, boolean isAuthentication, Function<Consumer<String>, CompletionStage<LoginResult>> call) {
         List<String> notes = new CopyOnWriteArrayList<>();
-        return call.apply(takesNotes ? notes::add : GuardedBackend.NO_NOTES).handle((answer, thrown) -> {
-            Step step;
-            if (thrown == null) {
-                step = new Step(backend, isAuthentication, answer, null, notes);
-            } else if (Causes.unwrap(thrown) instanceof BackendUnavailableException outage) {
-                step = new Step(backend, isAuthentication, new LoginResult.Refused(outage.reason()), outage, notes);
-            } else {
-                throw new CompletionException(Causes.unwrap(thrown));
-            }
-            steps.add(step);
-            return step.result();
-        });
+        return call.apply(takesNotes ? notes::add : ResilientAuthBackend.NO_NOTES)
+                .handle((answer, thrown) -> {
+                    Step step;
+                    if (thrown == null) {
+                        step = new Step(backend, isAuthentication, answer, null, notes);
+                    } else if (Causes.unwrap(thrown) instanceof BackendUnavailableException outage) {
+                        step = new Step(
+                                backend, isAuthentication, new LoginResult.Refused(outage.reason()), outage, notes);
+                    } else {
+                        throw new CompletionException(Causes.unwrap(thrown));
+                    }
+                    steps.add(step);
+                    return step.result();
+                });
     }
 }

@@ -49,8 +49,8 @@ public final class LoginThrottle {
     private static final int USER_LENGTH_MAX = 255;
     private static final int IPV6_NETWORK_BYTES = 8;
 
-    private final Map<Source, Attempts> failing = new Recent<>();
-    private final Map<Source, Boolean> known = new Recent<>();
+    private final Map<Source, Attempts> failing = new LruMap<>();
+    private final Map<Source, Boolean> known = new LruMap<>();
     private final Map<String, Integer> heldByNetwork = new HashMap<>();
     private int held;
 
@@ -68,10 +68,10 @@ public final class LoginThrottle {
     }
 
     /** The sources that were used last. */
-    private static final class Recent<V> extends LinkedHashMap<Source, V> {
+    private static final class LruMap<V> extends LinkedHashMap<Source, V> {
         private static final long serialVersionUID = 1;
 
-        Recent() {
+        LruMap() {
             super(16, 0.75f, true);
         }
 
@@ -82,17 +82,17 @@ public final class LoginThrottle {
     }
 
     private static final class Attempts {
-        private final Level failures = new Level(FORGIVEN_NANOS);
-        private final Level checks = new Level(TimeUnit.SECONDS.toNanos(1) / CHECKS_PER_SECOND);
+        private final DecayingCounter failures = new DecayingCounter(FORGIVEN_NANOS);
+        private final DecayingCounter checks = new DecayingCounter(TimeUnit.SECONDS.toNanos(1) / CHECKS_PER_SECOND);
     }
 
     /** A number that falls with time, down to 0. */
-    private static final class Level {
+    private static final class DecayingCounter {
         private final double nanosPerUnit;
         private double level;
         private long seenNanos;
 
-        Level(long nanosPerUnit) {
+        DecayingCounter(long nanosPerUnit) {
             this.nanosPerUnit = nanosPerUnit;
         }
 

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The permissions of internal users. {@link UserRights} knows which of them an operation takes. Any thread. A pattern may match anywhere in the name; an empty pattern allows only the
+ * The permissions of internal users. {@link PermissionChecker} knows which of them an operation takes. Any thread. A pattern may match anywhere in the name; an empty pattern allows only the
  * empty name. Answers are remembered with the permission record, which is replaced when it changes.
  */
 public final class Permissions {
@@ -26,8 +26,8 @@ public final class Permissions {
     private static final int ANSWERS_MAX = 50_000;
 
     private final Definitions definitions;
-    private final Map<PermissionDefinition, Rules> rules = new ConcurrentHashMap<>();
-    private final Map<TopicPermissionDefinition, TopicRules> topicRules = new ConcurrentHashMap<>();
+    private final Map<PermissionDefinition, CompiledPermission> rules = new ConcurrentHashMap<>();
+    private final Map<TopicPermissionDefinition, CompiledTopicPermission> topicRules = new ConcurrentHashMap<>();
     private final AtomicInteger answerCount = new AtomicInteger();
 
     public Permissions(Definitions definitions) {
@@ -55,7 +55,7 @@ public final class Permissions {
     }
 
     /** What an internal user may do, now and after each change. */
-    Rights rights(UserName user) {
+    Authorizer rights(UserName user) {
         return question -> switch (question.kind()) {
             case VHOST -> mayEnter(user, question.vhost());
             case QUEUE, EXCHANGE -> allows(user, question.vhost(), question.permission(), question.name());
@@ -102,12 +102,12 @@ public final class Permissions {
         if (topic == null || permission == Permission.CONFIGURE) {
             return true;
         }
-        TopicRules known = topicRules.get(topic);
+        CompiledTopicPermission known = topicRules.get(topic);
         if (known == null) {
             if (topicRules.size() >= RULES_MAX) {
                 topicRules.clear();
             }
-            known = topicRules.computeIfAbsent(topic, TopicRules::new);
+            known = topicRules.computeIfAbsent(topic, CompiledTopicPermission::new);
         }
         return matches(permission == Permission.WRITE ? known.write() : known.read(), routingKey);
     }
@@ -117,12 +117,12 @@ public final class Permissions {
         if (definition == null) {
             return false;
         }
-        Rules known = rules.get(definition);
+        CompiledPermission known = rules.get(definition);
         if (known == null) {
             if (rules.size() >= RULES_MAX) {
                 rules.clear();
             }
-            known = rules.computeIfAbsent(definition, Rules::new);
+            known = rules.computeIfAbsent(definition, CompiledPermission::new);
         }
         return known.allow(permission, name);
     }
@@ -141,18 +141,18 @@ public final class Permissions {
     }
 
     /** A permission record with compiled patterns and a cache. */
-    private final class Rules {
+    private final class CompiledPermission {
         private final @Nullable BoundedPattern[] patterns;
-        private final Map<Asked, Boolean> answers = new ConcurrentHashMap<>();
+        private final Map<DecisionKey, Boolean> answers = new ConcurrentHashMap<>();
 
-        Rules(PermissionDefinition definition) {
+        CompiledPermission(PermissionDefinition definition) {
             patterns = new BoundedPattern[] {
                 compile(definition.configure()), compile(definition.write()), compile(definition.read())
             };
         }
 
         boolean allow(Permission permission, String name) {
-            Asked asked = new Asked(permission, name);
+            DecisionKey asked = new DecisionKey(permission, name);
             Boolean answer = answers.get(asked);
             if (answer == null) {
                 answer = matches(patterns[permission.ordinal()], name);
@@ -166,9 +166,9 @@ public final class Permissions {
     }
 
     /** A topic permission with compiled patterns. It has no cache, because there may be any number of routing keys. */
-    private record TopicRules(
+    private record CompiledTopicPermission(
             @Nullable BoundedPattern write, @Nullable BoundedPattern read) {
-        TopicRules(TopicPermissionDefinition topic) {
+        CompiledTopicPermission(TopicPermissionDefinition topic) {
             this(compiled(topic, topic.write()), compiled(topic, topic.read()));
         }
 
@@ -178,5 +178,5 @@ public final class Permissions {
     }
 
     /** The key of the cache. */
-    private record Asked(Permission permission, String name) {}
+    private record DecisionKey(Permission permission, String name) {}
 }

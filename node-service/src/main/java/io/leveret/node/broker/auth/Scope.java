@@ -42,7 +42,7 @@ public record Scope(
         return null;
     }
 
-    public static boolean allow(List<Scope> scopes, Question question) {
+    public static boolean allow(List<Scope> scopes, AccessCheck question) {
         for (int i = 0; i < scopes.size(); i++) {
             if (scopes.get(i).allows(question)) {
                 return true;
@@ -52,14 +52,14 @@ public record Scope(
     }
 
     /** Any scope opens its vhosts. A name stands for both the queue and the exchange. */
-    public boolean allows(Question question) {
+    public boolean allows(AccessCheck question) {
         if (!vhost.matches(question.vhost().value())) {
             return false;
         }
-        return question.kind() == Question.Kind.VHOST
+        return question.kind() == AccessCheck.Kind.VHOST
                 || (permission == question.permission()
                         && name.matches(question.name())
-                        && (question.kind() != Question.Kind.TOPIC
+                        && (question.kind() != AccessCheck.Kind.TOPIC
                                 || (key != null && key.matches(question.routingKey()))));
     }
 

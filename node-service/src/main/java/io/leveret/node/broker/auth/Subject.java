@@ -7,11 +7,11 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whose rights {@link UserRights} checks: a login, or the stored author of a bridge. Any thread.
+ * Whose rights {@link PermissionChecker} checks: a login, or the stored author of a bridge. Any thread.
  *
  * @param asked null if {@code rights} knows every answer
  */
-record Subject(Login login, Rights rights, @Nullable RecentAnswers asked, BooleanSupplier isExpired) {
+record Subject(Login login, Authorizer rights, @Nullable AccessDecisionCache asked, BooleanSupplier isExpired) {
     static Subject internal(Permissions permissions, UserName user) {
         return new Subject(new Login(user), permissions.rights(user), null, () -> false);
     }
@@ -27,18 +27,18 @@ record Subject(Login login, Rights rights, @Nullable RecentAnswers asked, Boolea
                 "");
         return new Subject(
                 login,
-                login.hasInternalRights() ? permissions.rights(creator.name()) : new StoredRights(grant),
+                login.hasInternalRights() ? permissions.rights(creator.name()) : new StoredGrantAuthorizer(grant),
                 null,
                 () -> false);
     }
 
-    /** Throws as {@link RecentAnswers#allows} does. */
-    boolean allows(Question question) {
+    /** Throws as {@link AccessDecisionCache#allows} does. */
+    boolean allows(AccessCheck question) {
         Boolean known = rights.known(question);
         return known == null ? asked != null && asked.allows(question) : known;
     }
 
-    void askAhead(Question question) {
+    void askAhead(AccessCheck question) {
         if (asked != null && rights.known(question) == null) {
             asked.askAhead(question);
         }

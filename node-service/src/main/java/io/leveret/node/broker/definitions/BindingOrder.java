@@ -45,7 +45,7 @@ public final class BindingOrder {
         if (a.arguments().isEmpty() && b.arguments().isEmpty()) {
             return 0;
         }
-        return Arrays.compareUnsigned(FieldValues.encoded(a.arguments()), FieldValues.encoded(b.arguments()));
+        return Arrays.compareUnsigned(FieldValueCodec.encoded(a.arguments()), FieldValueCodec.encoded(b.arguments()));
     }
 
     /** The destination of a binding and its vhost: the key of the index by destination. */

@@ -76,24 +76,24 @@ public final class ChangeCodec {
 
     private static void writeInternal(RecordWriter out, DefinitionChange.Internal change) {
         if (change instanceof DefinitionChange.SetFeatureFlag flag) {
-            writeGlobal(out, InternalCodec.stored(flag));
+            writeGlobal(out, InternalStateCodec.stored(flag));
         } else if (change instanceof DefinitionChange.SetRelease release) {
-            writeGlobal(out, InternalCodec.stored(release));
+            writeGlobal(out, InternalStateCodec.stored(release));
         } else if (change instanceof DefinitionChange.SetMigration migration) {
-            writeGlobal(out, InternalCodec.stored(migration));
+            writeGlobal(out, InternalStateCodec.stored(migration));
         } else if (change instanceof DefinitionChange.SetReplication set) {
             out.putByte(PUT_PARAMETER);
-            Records.write(out, InternalCodec.stored(set.vhost(), set.replication()));
+            DefinitionCodec.write(out, InternalStateCodec.stored(set.vhost(), set.replication()));
         } else {
             writeSettings(out, (DefinitionChange.SetVhostSettings) change);
         }
     }
 
-    private static void writeGlobal(RecordWriter out, InternalCodec.Global global) {
+    private static void writeGlobal(RecordWriter out, InternalStateCodec.StoredGlobal global) {
         out.putByte(global.value() == null ? DELETE_GLOBAL : PUT_GLOBAL);
         out.putText(global.name());
         if (global.value() != null) {
-            FieldValues.write(out, global.value());
+            FieldValueCodec.write(out, global.value());
         }
     }
 
@@ -105,7 +105,7 @@ public final class ChangeCodec {
             out.putText(ReservedNames.SETTINGS);
         } else {
             out.putByte(PUT_PARAMETER);
-            Records.write(out, InternalCodec.stored(change.vhost(), settings));
+            DefinitionCodec.write(out, InternalStateCodec.stored(change.vhost(), settings));
         }
     }
 
@@ -121,7 +121,7 @@ public final class ChangeCodec {
     /** The same for a change that release 0.1.0 has written. */
     public static DefinitionChange readFormatOne(RecordReader in) {
         int tag = in.getByte();
-        return tag == PUT_PARAMETER ? InternalCodec.put(Records.parameterOfFormatOne(in)) : read(in, tag);
+        return tag == PUT_PARAMETER ? InternalStateCodec.put(DefinitionCodec.parameterOfFormatOne(in)) : read(in, tag);
     }
 
     private static DefinitionChange read(RecordReader in, int tag) {
@@ -144,9 +144,17 @@ public final class ChangeCodec {
     }
 
     private static void access() {
-        form(1, PutVhost.class, (out, c) -> Records.write(out, c.vhost()), in -> new PutVhost(Records.vhost(in)));
+        form(
+                1,
+                PutVhost.class,
+                (out, c) -> DefinitionCodec.write(out, c.vhost()),
+                in -> new PutVhost(DefinitionCodec.vhost(in)));
         form(2, DeleteVhost.class, (out, c) -> out.putText(c.vhost().value()), in -> new DeleteVhost(vhost(in)));
-        form(3, PutUser.class, (out, c) -> Records.write(out, c.user()), in -> new PutUser(Records.user(in)));
+        form(
+                3,
+                PutUser.class,
+                (out, c) -> DefinitionCodec.write(out, c.user()),
+                in -> new PutUser(DefinitionCodec.user(in)));
         form(4, DeleteUser.class, (out, c) -> out.putText(c.user().value()), in -> new DeleteUser(user(in)));
         form(
                 5,
@@ -154,15 +162,15 @@ public final class ChangeCodec {
                 (out, c) -> {
                     out.putText(c.user().value());
                     out.putText(c.limit());
-                    FieldValues.write(out, c.value());
+                    FieldValueCodec.write(out, c.value());
                 },
                 in -> new SetUserLimit(
-                        user(in), in.getText(), FieldValues.read(in) instanceof Long value ? value : null));
+                        user(in), in.getText(), FieldValueCodec.read(in) instanceof Long value ? value : null));
         form(
                 6,
                 PutPermission.class,
-                (out, c) -> Records.write(out, c.permission()),
-                in -> new PutPermission(Records.permission(in)));
+                (out, c) -> DefinitionCodec.write(out, c.permission()),
+                in -> new PutPermission(DefinitionCodec.permission(in)));
         form(
                 7,
                 DeletePermission.class,
@@ -174,8 +182,8 @@ public final class ChangeCodec {
         form(
                 8,
                 PutTopicPermission.class,
-                (out, c) -> Records.write(out, c.permission()),
-                in -> new PutTopicPermission(Records.topicPermission(in)));
+                (out, c) -> DefinitionCodec.write(out, c.permission()),
+                in -> new PutTopicPermission(DefinitionCodec.topicPermission(in)));
         form(
                 9,
                 DeleteTopicPermission.class,
@@ -188,7 +196,11 @@ public final class ChangeCodec {
     }
 
     private static void settings() {
-        form(20, PutPolicy.class, (out, c) -> Records.write(out, c.policy()), in -> new PutPolicy(Records.policy(in)));
+        form(
+                20,
+                PutPolicy.class,
+                (out, c) -> DefinitionCodec.write(out, c.policy()),
+                in -> new PutPolicy(DefinitionCodec.policy(in)));
         form(
                 21,
                 DeletePolicy.class,
@@ -197,8 +209,8 @@ public final class ChangeCodec {
         form(
                 22,
                 PutOperatorPolicy.class,
-                (out, c) -> Records.write(out, c.policy()),
-                in -> new PutOperatorPolicy(Records.policy(in)));
+                (out, c) -> DefinitionCodec.write(out, c.policy()),
+                in -> new PutOperatorPolicy(DefinitionCodec.policy(in)));
         form(
                 23,
                 DeleteOperatorPolicy.class,
@@ -207,8 +219,8 @@ public final class ChangeCodec {
         form(
                 PUT_PARAMETER,
                 PutParameter.class,
-                (out, c) -> Records.write(out, c.parameter()),
-                in -> InternalCodec.put(Records.parameter(in)));
+                (out, c) -> DefinitionCodec.write(out, c.parameter()),
+                in -> InternalStateCodec.put(DefinitionCodec.parameter(in)));
         form(
                 DELETE_PARAMETER,
                 DeleteParameter.class,
@@ -216,20 +228,20 @@ public final class ChangeCodec {
                     writeNamed(out, c.vhost(), c.component());
                     out.putText(c.name());
                 },
-                in -> InternalCodec.delete(vhost(in), in.getText(), in.getText()));
+                in -> InternalStateCodec.delete(vhost(in), in.getText(), in.getText()));
         form(
                 PUT_GLOBAL,
                 PutGlobalParameter.class,
                 (out, c) -> {
                     out.putText(c.name());
-                    FieldValues.write(out, c.value());
+                    FieldValueCodec.write(out, c.value());
                 },
-                in -> InternalCodec.global(in.getText(), Records.present(in)));
+                in -> InternalStateCodec.global(in.getText(), DefinitionCodec.present(in)));
         form(
                 DELETE_GLOBAL,
                 DeleteGlobalParameter.class,
                 (out, c) -> out.putText(c.name()),
-                in -> InternalCodec.global(in.getText(), null));
+                in -> InternalStateCodec.global(in.getText(), null));
     }
 
     private static void topology() {
@@ -244,8 +256,8 @@ public final class ChangeCodec {
         form(
                 40,
                 DeclareExchange.class,
-                (out, c) -> Records.write(out, c.exchange()),
-                in -> new DeclareExchange(Records.exchange(in)));
+                (out, c) -> DefinitionCodec.write(out, c.exchange()),
+                in -> new DeclareExchange(DefinitionCodec.exchange(in)));
         form(
                 41,
                 DeleteExchange.class,
@@ -254,16 +266,24 @@ public final class ChangeCodec {
                     out.putFlag(c.ifUnused());
                 },
                 in -> new DeleteExchange(new ExchangeName(vhost(in), in.getText()), in.getFlag()));
-        form(42, Bind.class, (out, c) -> Records.write(out, c.binding()), in -> new Bind(Records.binding(in)));
-        form(43, Unbind.class, (out, c) -> Records.write(out, c.binding()), in -> new Unbind(Records.binding(in)));
+        form(
+                42,
+                Bind.class,
+                (out, c) -> DefinitionCodec.write(out, c.binding()),
+                in -> new Bind(DefinitionCodec.binding(in)));
+        form(
+                43,
+                Unbind.class,
+                (out, c) -> DefinitionCodec.write(out, c.binding()),
+                in -> new Unbind(DefinitionCodec.binding(in)));
         form(
                 44,
                 DeclareQueue.class,
                 (out, c) -> {
-                    Records.write(out, c.queue());
-                    Records.write(out, c.owner());
+                    DefinitionCodec.write(out, c.queue());
+                    DefinitionCodec.write(out, c.owner());
                 },
-                in -> new DeclareQueue(Records.queue(in), Records.owner(in)));
+                in -> new DeclareQueue(DefinitionCodec.queue(in), DefinitionCodec.owner(in)));
         form(
                 45,
                 DeleteQueue.class,

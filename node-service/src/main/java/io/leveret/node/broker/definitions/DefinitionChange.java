@@ -22,20 +22,20 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface DefinitionChange {
     /** Applies the change to an image. */
-    default Applied applyTo(DefinitionsImage image) {
+    default AppliedChange applyTo(DefinitionsImage image) {
         ImageEdit edit = new ImageEdit(image);
         Outcome outcome = perform(edit);
         boolean isSame = outcome.isRefused() || outcome.kind() == Outcome.Kind.UNCHANGED;
         return isSame
-                ? new Applied(image, outcome, DefinitionsDelta.NONE)
-                : new Applied(edit.image(), outcome, edit.delta());
+                ? new AppliedChange(image, outcome, DefinitionsDelta.NONE)
+                : new AppliedChange(edit.image(), outcome, edit.delta());
     }
 
     /** Checks the change, then edits the image. A refused change, and one without effect, edits nothing. */
     Outcome perform(ImageEdit edit);
 
     /** The result of a change. */
-    record Applied(DefinitionsImage image, Outcome outcome, DefinitionsDelta delta) {}
+    record AppliedChange(DefinitionsImage image, Outcome outcome, DefinitionsDelta delta) {}
 
     /** Creates a vhost with its predeclared exchanges, or changes its description and tags. */
     record PutVhost(VhostDefinition vhost) implements DefinitionChange {
@@ -235,11 +235,11 @@ public sealed interface DefinitionChange {
         }
     }
 
-    /** Replaces the previous revision of a vhost's {@link Replication}. */
-    record SetReplication(VhostName vhost, Replication replication) implements Internal {
+    /** Replaces the previous revision of a vhost's {@link VhostReplicationState}. */
+    record SetReplication(VhostName vhost, VhostReplicationState replication) implements Internal {
         @Override
         public Outcome perform(ImageEdit edit) {
-            Replication current = edit.internal.replications().get(vhost);
+            VhostReplicationState current = edit.internal.replications().get(vhost);
             if (!edit.vhosts.containsKey(vhost)) {
                 return AccessRules.noVhost(vhost);
             } else if (current != null && current.revision() + 1 != replication.revision()) {
@@ -256,8 +256,9 @@ public sealed interface DefinitionChange {
     record Replicated(VhostName vhost, DefinitionChange change) implements DefinitionChange {
         @Override
         public Outcome perform(ImageEdit edit) {
-            Replication current = edit.internal.replications().getOrDefault(vhost, Replication.NONE);
-            return current.role() == Replication.Role.PASSIVE
+            VhostReplicationState current =
+                    edit.internal.replications().getOrDefault(vhost, VhostReplicationState.NONE);
+            return current.role() == VhostReplicationState.Role.PASSIVE
                     ? change.perform(edit)
                     : Outcome.refused(Outcome.RefusalKind.STALE, "vhost '" + vhost + "' is no longer passive");
         }

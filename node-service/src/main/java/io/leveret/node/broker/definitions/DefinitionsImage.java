@@ -185,11 +185,11 @@ public final class DefinitionsImage {
         return internal.vhostSettings().getOrDefault(vhost, VhostSettings.DEFAULT);
     }
 
-    public Replication replication(VhostName vhost) {
-        return internal.replications().getOrDefault(vhost, Replication.NONE);
+    public VhostReplicationState replication(VhostName vhost) {
+        return internal.replications().getOrDefault(vhost, VhostReplicationState.NONE);
     }
 
-    public Replication.Role role(VhostName vhost) {
+    public VhostReplicationState.Role role(VhostName vhost) {
         return replication(vhost).role();
     }
 

@@ -27,30 +27,30 @@ public final class ImageCodec {
 
     public static void write(RecordWriter out, DefinitionsImage image) {
         out.putByte(VERSION);
-        out.putList(image.vhosts.values(), Records::write);
-        out.putList(image.users.values(), Records::write);
+        out.putList(image.vhosts.values(), DefinitionCodec::write);
+        out.putList(image.users.values(), DefinitionCodec::write);
         out.putList(image.userLimits.entrySet(), (to, entry) -> {
             to.putText(entry.getKey().value());
-            FieldValues.writeTable(to, entry.getValue());
+            FieldValueCodec.writeTable(to, entry.getValue());
         });
-        nested(out, image.permissions, Records::write);
-        nested(out, image.topicPermissions, Records::write);
-        nested(out, image.policies, Records::write);
-        nested(out, image.operatorPolicies, Records::write);
-        out.putList(InternalCodec.storedParameters(image), Records::write);
-        out.putList(InternalCodec.storedGlobals(image), (to, global) -> {
+        nested(out, image.permissions, DefinitionCodec::write);
+        nested(out, image.topicPermissions, DefinitionCodec::write);
+        nested(out, image.policies, DefinitionCodec::write);
+        nested(out, image.operatorPolicies, DefinitionCodec::write);
+        out.putList(InternalStateCodec.storedParameters(image), DefinitionCodec::write);
+        out.putList(InternalStateCodec.storedGlobals(image), (to, global) -> {
             to.putText(global.name());
-            FieldValues.write(to, global.value());
+            FieldValueCodec.write(to, global.value());
         });
-        nested(out, image.exchanges, Records::write);
+        nested(out, image.exchanges, DefinitionCodec::write);
         List<QueueDefinition> queues = image.vhosts.keySet().stream()
                 .flatMap(vhost -> image.allQueues(vhost).values().stream())
                 .toList();
         out.putList(queues, (to, queue) -> {
-            Records.write(to, queue);
-            Records.write(to, image.owners.get(queue.name()));
+            DefinitionCodec.write(to, queue);
+            DefinitionCodec.write(to, image.owners.get(queue.name()));
         });
-        out.putList(image.bySource.values().stream().flatMap(Collection::stream).toList(), Records::write);
+        out.putList(image.bySource.values().stream().flatMap(Collection::stream).toList(), DefinitionCodec::write);
     }
 
     /**
@@ -59,12 +59,12 @@ public final class ImageCodec {
      * @throws CodecException if the bytes are not a valid image
      */
     public static DefinitionsImage read(RecordReader in) {
-        return read(in, Records::parameter);
+        return read(in, DefinitionCodec::parameter);
     }
 
     /** The same for an image that release 0.1.0 has written. */
     public static DefinitionsImage readFormatOne(RecordReader in) {
-        return read(in, Records::parameterOfFormatOne);
+        return read(in, DefinitionCodec::parameterOfFormatOne);
     }
 
     private static DefinitionsImage read(RecordReader in, Function<RecordReader, ParameterDefinition> parameter) {
@@ -81,37 +81,40 @@ public final class ImageCodec {
 
     private static DefinitionsImage readFields(RecordReader in, Function<RecordReader, ParameterDefinition> parameter) {
         ImageEdit edit = new ImageEdit();
-        all(in, Records::vhost, each -> edit.vhosts = edit.vhosts.plus(each.name(), each));
-        all(in, Records::user, each -> edit.users = edit.users.plus(each.name(), each));
+        all(in, DefinitionCodec::vhost, each -> edit.vhosts = edit.vhosts.plus(each.name(), each));
+        all(in, DefinitionCodec::user, each -> edit.users = edit.users.plus(each.name(), each));
         all(
                 in,
-                from -> Map.entry(new UserName(from.getText()), FieldValues.readTable(from)),
+                from -> Map.entry(new UserName(from.getText()), FieldValueCodec.readTable(from)),
                 each -> edit.userLimits = edit.userLimits.plus(each.getKey(), each.getValue()));
         all(
                 in,
-                Records::permission,
+                DefinitionCodec::permission,
                 each -> edit.permissions = ImageEdit.plus(edit.permissions, each.vhost(), each.user(), each));
-        all(in, Records::topicPermission, each -> {
+        all(in, DefinitionCodec::topicPermission, each -> {
             TopicKey key = new TopicKey(each.user(), each.exchange());
             edit.topicPermissions = ImageEdit.plus(edit.topicPermissions, each.vhost(), key, each);
         });
         all(
                 in,
-                Records::policy,
+                DefinitionCodec::policy,
                 each -> edit.policies = ImageEdit.plus(edit.policies, each.vhost(), each.name(), each));
         all(
                 in,
-                Records::policy,
+                DefinitionCodec::policy,
                 each -> edit.operatorPolicies = ImageEdit.plus(edit.operatorPolicies, each.vhost(), each.name(), each));
-        all(in, parameter, each -> InternalCodec.put(each).perform(edit));
-        all(in, from -> InternalCodec.global(from.getText(), Records.present(from)), each -> each.perform(edit));
-        all(in, Records::exchange, edit::addExchange);
+        all(in, parameter, each -> InternalStateCodec.put(each).perform(edit));
+        all(
+                in,
+                from -> InternalStateCodec.global(from.getText(), DefinitionCodec.present(from)),
+                each -> each.perform(edit));
+        all(in, DefinitionCodec::exchange, edit::addExchange);
         edit.completePredeclared();
         all(
                 in,
-                from -> new DefinitionChange.DeclareQueue(Records.queue(from), Records.owner(from)),
+                from -> new DefinitionChange.DeclareQueue(DefinitionCodec.queue(from), DefinitionCodec.owner(from)),
                 each -> edit.addQueue(each.queue(), each.owner()));
-        all(in, Records::binding, edit::addBinding);
+        all(in, DefinitionCodec::binding, edit::addBinding);
         return edit.image();
     }
 

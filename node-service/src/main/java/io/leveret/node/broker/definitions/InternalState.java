@@ -21,7 +21,7 @@ public record InternalState(
         TreePMap<String, Release> releases,
         @Nullable Migration migration,
         TreePMap<VhostName, VhostSettings> vhostSettings,
-        TreePMap<VhostName, Replication> replications) {
+        TreePMap<VhostName, VhostReplicationState> replications) {
     static final InternalState EMPTY =
             new InternalState(TreePSet.empty(), TreePMap.empty(), null, TreePMap.empty(), TreePMap.empty());
 
@@ -53,7 +53,7 @@ public record InternalState(
         return new InternalState(featureFlags, releases, migration, with(vhostSettings, vhost, settings), replications);
     }
 
-    InternalState withReplication(VhostName vhost, @Nullable Replication replication) {
+    InternalState withReplication(VhostName vhost, @Nullable VhostReplicationState replication) {
         return new InternalState(
                 featureFlags, releases, migration, vhostSettings, with(replications, vhost, replication));
     }

@@ -16,7 +16,7 @@ public final class PassiveGuard {
     /** Why the change must be made in the active cluster; null if it may be made here. */
     public static @Nullable String refusal(DefinitionChange change, DefinitionsImage before) {
         List<VhostName> passive = before.internal.replications().keySet().stream()
-                .filter(vhost -> before.role(vhost) == Replication.Role.PASSIVE)
+                .filter(vhost -> before.role(vhost) == VhostReplicationState.Role.PASSIVE)
                 .toList();
         if (passive.isEmpty()
                 || change instanceof DefinitionChange.Replicated
@@ -24,18 +24,18 @@ public final class PassiveGuard {
                 || (change instanceof DefinitionChange.DeleteQueue delete && before.owner(delete.queue()) != null)) {
             return null;
         }
-        DefinitionChange.Applied applied = change.applyTo(before);
+        DefinitionChange.AppliedChange applied = change.applyTo(before);
         UserName user = user(change);
         for (VhostName vhost : passive) {
             if (user == null ? isChanged(vhost, before, applied) : isUndone(user, vhost, before, applied.image())) {
                 return (user == null ? "" : "user '" + user + "' comes from the active cluster, because ")
-                        + Replication.refusal(vhost);
+                        + VhostReplicationState.refusal(vhost);
             }
         }
         return null;
     }
 
-    private static boolean isChanged(VhostName vhost, DefinitionsImage before, DefinitionChange.Applied applied) {
+    private static boolean isChanged(VhostName vhost, DefinitionsImage before, DefinitionChange.AppliedChange applied) {
         List<Function<DefinitionsImage, Map<VhostName, ?>>> kinds = List.of(
                 image -> image.vhosts,
                 image -> image.policies,
@@ -59,8 +59,8 @@ public final class PassiveGuard {
             return false;
         }
         boolean isOwn = before.vhosts.keySet().stream()
-                .anyMatch(
-                        each -> before.role(each) != Replication.Role.PASSIVE && before.permission(user, each) != null);
+                .anyMatch(each -> before.role(each) != VhostReplicationState.Role.PASSIVE
+                        && before.permission(user, each) != null);
         boolean isSameUser = Objects.equals(before.user(user), after.user(user))
                 && before.userLimits(user).equals(after.userLimits(user));
         return !Objects.equals(before.permission(user, vhost), after.permission(user, vhost))

@@ -35,18 +35,19 @@ public final class PolicyMatcher {
             .thenComparing(PolicyDefinition::name, PolicyMatcher::compareByCodePoint);
 
     private final Consumer<String> warnings;
-    private final List<Row> policies;
-    private final List<Row> operatorPolicies;
+    private final List<CompiledPolicy> policies;
+    private final List<CompiledPolicy> operatorPolicies;
 
     /** The merged policies, by their names. All queues with the same two share one. */
-    private final Map<Pair, EffectivePolicy> merged = new ConcurrentHashMap<>();
+    private final Map<PolicyNames, EffectivePolicy> merged = new ConcurrentHashMap<>();
 
-    private record Pair(@Nullable String policy, @Nullable String operatorPolicy) {}
+    private record PolicyNames(
+            @Nullable String policy, @Nullable String operatorPolicy) {}
 
     /**
      * Compiles the policies of one vhost.
      *
-     * @param policies those that cannot be used match nothing: see {@link PolicyFaults}
+     * @param policies those that cannot be used match nothing: see {@link PolicyDiagnostics}
      */
     public PolicyMatcher(Collection<PolicyDefinition> policies, Collection<PolicyDefinition> operatorPolicies) {
         this(policies, operatorPolicies, warning -> {});
@@ -60,7 +61,8 @@ public final class PolicyMatcher {
         this(warnings, with(List.of(), policies), with(List.of(), operatorPolicies));
     }
 
-    private PolicyMatcher(Consumer<String> warnings, List<Row> policies, List<Row> operatorPolicies) {
+    private PolicyMatcher(
+            Consumer<String> warnings, List<CompiledPolicy> policies, List<CompiledPolicy> operatorPolicies) {
         this.warnings = warnings;
         this.policies = policies;
         this.operatorPolicies = operatorPolicies;
@@ -102,7 +104,8 @@ public final class PolicyMatcher {
         // The mirroring decides who leads next, so it must be the same in all releases that apply the log.
         if (queue.isQuorum() || DelayQueue.isMarked(queue)) {
             EffectivePolicy effective = effective(
-                    queue.name().value(), queue.isQuorum() ? Row::isForQuorumQueues : Row::isForClassicQueues);
+                    queue.name().value(),
+                    queue.isQuorum() ? CompiledPolicy::isForQuorumQueues : CompiledPolicy::isForClassicQueues);
             return new EffectivePolicy(
                     effective.policy(),
                     effective.operatorPolicy(),
@@ -117,7 +120,7 @@ public final class PolicyMatcher {
 
     /** The policy for a queue of this name that is not exclusive. */
     public EffectivePolicy forQueue(String queue) {
-        return effective(queue, Row::isForClassicQueues);
+        return effective(queue, CompiledPolicy::isForClassicQueues);
     }
 
     /** The policy for an exchange. */
@@ -131,7 +134,7 @@ public final class PolicyMatcher {
             return List.of();
         }
         List<PolicyDefinition> matching = new ArrayList<>();
-        for (Row row : policies) {
+        for (CompiledPolicy row : policies) {
             boolean isCovered = queue.isQuorum() ? row.isForQuorumQueues() : row.isForClassicQueues();
             if (isCovered && matches(row, queue.name().value())) {
                 matching.add(row.policy);
@@ -146,16 +149,16 @@ public final class PolicyMatcher {
                 && policy.definition().keySet().stream().noneMatch(PolicyKeys.NOT_FOR_CLASSIC_QUEUES::contains);
     }
 
-    private EffectivePolicy effective(String name, Predicate<Row> covers) {
+    private EffectivePolicy effective(String name, Predicate<CompiledPolicy> covers) {
         PolicyDefinition policy = first(policies, name, covers);
         PolicyDefinition operatorPolicy = first(operatorPolicies, name, covers);
-        Pair names =
-                new Pair(policy == null ? null : policy.name(), operatorPolicy == null ? null : operatorPolicy.name());
+        PolicyNames names = new PolicyNames(
+                policy == null ? null : policy.name(), operatorPolicy == null ? null : operatorPolicy.name());
         return merged.computeIfAbsent(names, first -> EffectivePolicy.merge(policy, operatorPolicy));
     }
 
-    private @Nullable PolicyDefinition first(List<Row> rows, String name, Predicate<Row> covers) {
-        for (Row row : rows) {
+    private @Nullable PolicyDefinition first(List<CompiledPolicy> rows, String name, Predicate<CompiledPolicy> covers) {
+        for (CompiledPolicy row : rows) {
             if (covers.test(row) && matches(row, name)) {
                 return row.policy;
             }
@@ -163,16 +166,16 @@ public final class PolicyMatcher {
         return null;
     }
 
-    private boolean matches(Row row, String name) {
+    private boolean matches(CompiledPolicy row, String name) {
         Optional<Boolean> isFound = row.pattern.search(name);
         if (isFound.isEmpty() && !row.hasWarned.getAndSet(true)) {
             warnings.accept("policy '" + row.policy.name() + "' of vhost '" + row.policy.vhost() + "': "
-                    + PolicyFaults.tooCostly(name));
+                    + PolicyDiagnostics.tooCostly(name));
         }
         return isFound.orElse(false);
     }
 
-    private static List<Row> without(List<Row> known, List<PolicyDefinition> removed) {
+    private static List<CompiledPolicy> without(List<CompiledPolicy> known, List<PolicyDefinition> removed) {
         if (removed.isEmpty()) {
             return known;
         }
@@ -180,13 +183,17 @@ public final class PolicyMatcher {
         return known.stream().filter(row -> !names.contains(row.policy.name())).toList();
     }
 
-    private static List<Row> with(List<Row> known, Collection<PolicyDefinition> added) {
-        List<Row> rows = new ArrayList<>(known);
+    private static List<CompiledPolicy> with(List<CompiledPolicy> known, Collection<PolicyDefinition> added) {
+        List<CompiledPolicy> rows = new ArrayList<>(known);
         for (PolicyDefinition policy : added) {
             try {
-                Row row = new Row(
-                        policy, PolicyFaults.usablePattern(policy), isForClassicQueues(policy), new AtomicBoolean());
-                int place = Collections.binarySearch(rows, row, Comparator.comparing(Row::policy, BEST_FIRST));
+                CompiledPolicy row = new CompiledPolicy(
+                        policy,
+                        PolicyDiagnostics.usablePattern(policy),
+                        isForClassicQueues(policy),
+                        new AtomicBoolean());
+                int place =
+                        Collections.binarySearch(rows, row, Comparator.comparing(CompiledPolicy::policy, BEST_FIRST));
                 rows.add(place < 0 ? -place - 1 : place, row);
             } catch (IllegalArgumentException e) {
                 // Another version has accepted the policy.
@@ -202,7 +209,7 @@ public final class PolicyMatcher {
     }
 
     /** A policy with its compiled pattern. */
-    private record Row(
+    private record CompiledPolicy(
             PolicyDefinition policy, BoundedPattern pattern, boolean isForClassicQueues, AtomicBoolean hasWarned) {
         boolean isForQuorumQueues() {
             return policy.applyTo().coversQuorumQueues();

@@ -33,7 +33,7 @@ final class TopologyRules {
         }
         ExchangeDefinition current = edit.exchange(exchange.name());
         if (current != null) {
-            String difference = Equivalence.difference(current, exchange);
+            String difference = EquivalenceCheck.difference(current, exchange);
             return difference == null
                     ? Outcome.UNCHANGED
                     : Outcome.refused(RefusalKind.PRECONDITION_FAILED, difference);
@@ -95,7 +95,7 @@ final class TopologyRules {
             if (!Objects.equals(edit.owners.get(queue.name()), change.owner())) {
                 return locked(queue.name());
             }
-            String difference = Equivalence.difference(current, queue);
+            String difference = EquivalenceCheck.difference(current, queue);
             return difference == null
                     ? Outcome.UNCHANGED
                     : Outcome.refused(RefusalKind.PRECONDITION_FAILED, difference);

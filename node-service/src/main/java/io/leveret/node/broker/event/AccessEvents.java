@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The events of users, their permissions and their limits. Passwords and their hashes are in none. */
 final class AccessEvents {
-    private final EventList events;
+    private final EventCollector events;
     private final DefinitionsImage before;
     private final DefinitionsImage after;
 
-    AccessEvents(EventList events, DefinitionsImage before, DefinitionsImage after) {
+    AccessEvents(EventCollector events, DefinitionsImage before, DefinitionsImage after) {
         this.events = events;
         this.before = before;
         this.after = after;
@@ -38,13 +38,13 @@ final class AccessEvents {
         for (VhostName vhost : vhosts) {
             // The permissions of a deleted user go without events.
             Predicate<UserName> isConcerned = user -> changed.contains(user) && after.user(user) != null;
-            EventList.compare(
+            EventCollector.compare(
                     some(before.permissions(vhost), each -> isConcerned.test(each.user())),
                     some(after.permissions(vhost), each -> isConcerned.test(each.user())),
                     PermissionDefinition::user,
                     (earlier, each) -> events.add("permission.created", fields(each)),
                     each -> events.add("permission.deleted", holder(each.user(), vhost)));
-            EventList.compare(
+            EventCollector.compare(
                     some(before.topicPermissions(vhost), each -> isConcerned.test(each.user())),
                     some(after.topicPermissions(vhost), each -> isConcerned.test(each.user())),
                     each -> List.of(each.user(), each.exchange()),
@@ -101,7 +101,7 @@ final class AccessEvents {
 
     /** The limits of users. An event has only the limits that were changed. */
     void ofLimits() {
-        EventList.compare(
+        EventCollector.compare(
                 before.userLimits().entrySet(),
                 after.userLimits().entrySet(),
                 Map.Entry::getKey,

@@ -51,7 +51,7 @@ public final class DefinitionEvents {
 
     /** The events of a change. */
     static List<BrokerEvent> of(AuthoredChange change) {
-        EventList list = new EventList(change.author());
+        EventCollector list = new EventCollector(change.author());
         SettingEvents settings = new SettingEvents(list, change.before(), change.after());
         AccessEvents access = new AccessEvents(list, change.before(), change.after());
         settings.ofVhosts(change.delta());

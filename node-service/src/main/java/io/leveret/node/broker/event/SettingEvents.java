@@ -20,11 +20,11 @@ final class SettingEvents {
     private static final String OPERATOR_POLICY = "operator_policy";
     private static final String VHOST_LIMITS = "vhost-limits";
 
-    private final EventList events;
+    private final EventCollector events;
     private final DefinitionsImage before;
     private final DefinitionsImage after;
 
-    SettingEvents(EventList events, DefinitionsImage before, DefinitionsImage after) {
+    SettingEvents(EventCollector events, DefinitionsImage before, DefinitionsImage after) {
         this.events = events;
         this.before = before;
         this.after = after;
@@ -62,13 +62,13 @@ final class SettingEvents {
 
     void ofPolicies(Set<VhostName> changed) {
         for (VhostName vhost : changed) {
-            EventList.compare(
+            EventCollector.compare(
                     before.policies(vhost).values(),
                     after.policies(vhost).values(),
                     PolicyDefinition::name,
                     (earlier, each) -> events.add("policy.set", fields(each)),
                     each -> events.add("policy.cleared", named(each.name(), vhost)));
-            EventList.compare(
+            EventCollector.compare(
                     before.operatorPolicies(vhost).values(),
                     after.operatorPolicies(vhost).values(),
                     PolicyDefinition::name,
@@ -106,14 +106,14 @@ final class SettingEvents {
         Set<VhostName> vhosts = new TreeSet<>(before.vhosts().keySet());
         vhosts.addAll(after.vhosts().keySet());
         for (VhostName vhost : vhosts) {
-            EventList.compare(
+            EventCollector.compare(
                     before.parameters(vhost),
                     after.parameters(vhost),
                     each -> List.of(each.component(), each.name()),
                     (earlier, each) -> set(each),
                     this::cleared);
         }
-        EventList.compare(
+        EventCollector.compare(
                 before.globalParameters().entrySet(),
                 after.globalParameters().entrySet(),
                 Map.Entry::getKey,
@@ -143,7 +143,7 @@ final class SettingEvents {
         if (vhost != null) {
             fields.put("vhost", vhost.value());
         }
-        Object shown = Secrets.hiddenIn(value);
+        Object shown = ParameterRedactor.hiddenIn(value);
         if (shown != null) {
             fields.put("value", shown);
         }

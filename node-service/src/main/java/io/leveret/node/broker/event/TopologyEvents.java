@@ -15,7 +15,7 @@ import java.util.Map;
 final class TopologyEvents {
     private TopologyEvents() {}
 
-    static void add(EventList events, AuthoredChange change) {
+    static void add(EventCollector events, AuthoredChange change) {
         DefinitionsDelta delta = change.delta();
         delta.exchangesDeclared().forEach(each -> events.add("exchange.created", created(each)));
         delta.queuesDeclared().forEach(each -> events.add("queue.created", created(each, change.after())));
@@ -43,7 +43,7 @@ final class TopologyEvents {
                 "durable", exchange.isDurable(),
                 "auto_delete", exchange.isAutoDelete(),
                 "internal", exchange.isInternal(),
-                "arguments", ArgumentTexts.of(exchange.arguments()),
+                "arguments", EventArgumentFormatter.of(exchange.arguments()),
                 "policy", "");
     }
 
@@ -54,7 +54,7 @@ final class TopologyEvents {
         fields.put("durable", queue.isDurable());
         fields.put("auto_delete", queue.isAutoDelete());
         fields.put("exclusive", queue.isExclusive());
-        fields.put("arguments", ArgumentTexts.of(queue.arguments()));
+        fields.put("arguments", EventArgumentFormatter.of(queue.arguments()));
         fields.put("owner_pid", owner == null ? "" : owner.toString());
         if (queue.isQuorum()) {
             fields.put("type", "rabbit_quorum_queue");
@@ -69,7 +69,7 @@ final class TopologyEvents {
                 "destination_name", binding.destination().name(),
                 "destination_kind", binding.destination().kind().name().toLowerCase(Locale.ROOT),
                 "routing_key", binding.bindingKey(),
-                "arguments", ArgumentTexts.of(binding.arguments()),
+                "arguments", EventArgumentFormatter.of(binding.arguments()),
                 "vhost", binding.source().vhost().value());
     }
 }

@@ -4,5 +4,5 @@ package io.leveret.node.broker.exchange;
 @FunctionalInterface
 interface BindingTable {
     /** Adds the destinations of a message. */
-    void match(RoutingKeys keys, Matches matches);
+    void match(RoutingInput keys, Matches matches);
 }

@@ -2,7 +2,7 @@ package io.leveret.node.broker.exchange;
 
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.node.broker.definitions.DelayQueue;
-import io.leveret.node.broker.message.Delay;
+import io.leveret.node.broker.message.DelayHeader;
 
 /** Sends a message with a delay to the exchange's {@link DelayQueue}, and routes others as the inner type does. */
 final class DelayTable implements BindingTable {
@@ -18,8 +18,8 @@ final class DelayTable implements BindingTable {
     }
 
     @Override
-    public void match(RoutingKeys keys, Matches matches) {
-        if (Delay.millis(keys.headers()) > 0) {
+    public void match(RoutingInput keys, Matches matches) {
+        if (DelayHeader.millis(keys.headers()) > 0) {
             matches.addQueue(queue);
         } else {
             inner.match(keys, matches);

@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Exchange {
     private static final Set<String> TYPES =
-            Set.of("direct", "fanout", "topic", "headers", HashTable.TYPE, DelayQueue.TYPE);
+            Set.of("direct", "fanout", "topic", "headers", ConsistentHashTable.TYPE, DelayQueue.TYPE);
 
     private final ExchangeDefinition definition;
     private final @Nullable String alternate;
     private final BindingTable table;
-    private final RouteBasis basis;
+    private final RouteDependency basis;
 
     /**
      * Prepares an exchange.
@@ -37,10 +37,12 @@ public final class Exchange {
                 ? new DelayTable(definition, table(innerType(definition), definition, bindings))
                 : table(definition.type(), definition, bindings);
         this.basis = switch (definition.type()) {
-            case "fanout" -> RouteBasis.NOTHING;
-            case "headers", DelayQueue.TYPE -> RouteBasis.PROPERTIES;
+            case "fanout" -> RouteDependency.NOTHING;
+            case "headers", DelayQueue.TYPE -> RouteDependency.PROPERTIES;
             default ->
-                table instanceof HashTable hash && !hash.isByRoutingKey() ? RouteBasis.PROPERTIES : RouteBasis.KEYS;
+                table instanceof ConsistentHashTable hash && !hash.isByRoutingKey()
+                        ? RouteDependency.PROPERTIES
+                        : RouteDependency.KEYS;
         };
     }
 
@@ -56,7 +58,7 @@ public final class Exchange {
             case "fanout" -> (keys, matches) -> bindings.forEach(each -> matches.add(each.destination()));
             case "topic" -> new TopicTable(index);
             case "headers" -> new HeadersTable(bindings);
-            case HashTable.TYPE -> new HashTable(definition.arguments(), bindings);
+            case ConsistentHashTable.TYPE -> new ConsistentHashTable(definition.arguments(), bindings);
             default -> (keys, matches) -> keys.routingKeys().forEach(key -> index.addEqual(key, matches));
         };
     }
@@ -83,7 +85,9 @@ public final class Exchange {
             }
             type = innerType(exchange);
         }
-        return type.equals(HashTable.TYPE) ? HashTable.fault(exchange.arguments()) : Optional.empty();
+        return type.equals(ConsistentHashTable.TYPE)
+                ? ConsistentHashTable.fault(exchange.arguments())
+                : Optional.empty();
     }
 
     /** The fault in the key or the arguments of a binding, as a sentence; empty if they are valid. */
@@ -91,7 +95,7 @@ public final class Exchange {
             ExchangeDefinition source, String routingKey, Map<String, ? extends @Nullable Object> arguments) {
         return switch (DelayQueue.isNeededBy(source) ? innerType(source) : source.type()) {
             case "headers" -> HeadersTable.fault(arguments);
-            case HashTable.TYPE -> HashTable.fault(routingKey);
+            case ConsistentHashTable.TYPE -> ConsistentHashTable.fault(routingKey);
             default -> Optional.empty();
         };
     }
@@ -100,12 +104,12 @@ public final class Exchange {
         return definition;
     }
 
-    RouteBasis basis() {
+    RouteDependency basis() {
         return basis;
     }
 
     /** Adds the matches of all keys. If there are none, adds the alternate exchange. */
-    void match(RoutingKeys keys, Matches matches) {
+    void match(RoutingInput keys, Matches matches) {
         int before = matches.found();
         table.match(keys, matches);
         if (matches.found() == before && alternate != null) {

@@ -25,7 +25,7 @@ final class HeadersTable implements BindingTable {
     }
 
     @Override
-    public void match(RoutingKeys keys, Matches matches) {
+    public void match(RoutingInput keys, Matches matches) {
         for (BindingDefinition binding : bindings) {
             if (fits(binding.arguments(), keys.headers())) {
                 matches.add(binding.destination());

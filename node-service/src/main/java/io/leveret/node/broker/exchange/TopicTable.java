@@ -25,7 +25,7 @@ final class TopicTable implements BindingTable {
     }
 
     @Override
-    public void match(RoutingKeys keys, Matches matches) {
+    public void match(RoutingInput keys, Matches matches) {
         keys.routingKeys().forEach(key -> match(key, matches));
     }
 

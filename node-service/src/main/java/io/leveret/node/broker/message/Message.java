@@ -19,7 +19,7 @@ public final class Message {
     private final byte[] body;
     private final boolean isPersistent;
     private final boolean isShared;
-    private final @Nullable Origin origin;
+    private final @Nullable PublishId origin;
 
     /**
      * @param header property flags and property list of the content header, exactly as on the wire (AMQP 0-9-1
@@ -37,7 +37,7 @@ public final class Message {
             byte[] body,
             boolean isPersistent,
             boolean isShared,
-            @Nullable Origin origin) {
+            @Nullable PublishId origin) {
         this.exchange = exchange;
         this.routingKey = routingKey;
         this.header = header;
@@ -51,7 +51,7 @@ public final class Message {
      * The same message with its origin. Replicas recognise a repeated publish by its origin, even if the message is not
      * on disk.
      */
-    public Message withOrigin(@Nullable Origin named) {
+    public Message withOrigin(@Nullable PublishId named) {
         return new Message(exchange, routingKey, header, body, isPersistent, isShared, named);
     }
 
@@ -97,7 +97,7 @@ public final class Message {
     }
 
     /** The publish that brought the message. Null outside of queues, and for a publish that is never repeated. */
-    public @Nullable Origin origin() {
+    public @Nullable PublishId origin() {
         return origin;
     }
 

@@ -213,9 +213,9 @@ public final class RecordReader {
     }
 
     /** See {@link RecordWriter#putRuns}. */
-    public RunSet getRuns() {
+    public IdRangeSet getRuns() {
         int count = getCount();
-        RunSet set = new RunSet(count);
+        IdRangeSet set = new IdRangeSet(count);
         long epoch = 0;
         long index = 0;
         for (int run = 0; run < count; run++) {
@@ -223,7 +223,7 @@ public final class RecordReader {
             long fromIndex = (fromEpoch == epoch ? index : 0) + getVar();
             long toEpoch = fromEpoch + getVar();
             long toIndex = (toEpoch == fromEpoch ? fromIndex : 0) + getVar();
-            boolean isInOrder = run == 0 || !RunSet.isTouching(epoch, index, fromEpoch, fromIndex);
+            boolean isInOrder = run == 0 || !IdRangeSet.isTouching(epoch, index, fromEpoch, fromIndex);
             boolean isForward = toEpoch > fromEpoch || (toEpoch == fromEpoch && toIndex >= fromIndex);
             if (!isInOrder || !isForward || fromEpoch < 0 || fromIndex < 0 || toIndex < 0) {
                 throw new CodecException("runs are out of order");

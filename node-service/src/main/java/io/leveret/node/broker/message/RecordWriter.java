@@ -125,7 +125,7 @@ public final class RecordWriter {
      * Writes the runs of a set, each as the difference to the run before. Runs of one epoch that are close together
      * take two or three bytes.
      */
-    public void putRuns(RunSet ids) {
+    public void putRuns(IdRangeSet ids) {
         putVar(ids.runCount());
         long[] before = {0, 0};
         ids.forEachRun((fromEpoch, fromIndex, toEpoch, toIndex) -> {

@@ -5,7 +5,7 @@ import io.leveret.model.view.MoveView;
 import io.leveret.node.broker.move.MoveSource.Delivery;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.QueueUnavailableException;
-import io.leveret.node.broker.vhost.Confirms;
+import io.leveret.node.broker.vhost.ConfirmAggregator;
 import io.leveret.node.broker.vhost.PublishPath;
 import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.SerialExecutor;
@@ -41,9 +41,9 @@ final class MessageMove {
     private static final String NO_MEMORY = "other moves, restores and replication links hold all memory for such jobs";
 
     private final QueueHandle source;
-    private final Destinations destinations;
-    private final Sender sender;
-    private final Confirms confirms;
+    private final DestinationResolver destinations;
+    private final MoveSender sender;
+    private final ConfirmAggregator confirms;
     private final MessagePool.Share memory;
     private final MoveCounters tally;
     private final PublishPath path;
@@ -55,14 +55,14 @@ final class MessageMove {
     /** @param refusal why the author may not move these messages any more; null while the author may */
     MessageMove(
             QueueHandle source,
-            Destinations destinations,
-            Confirms confirms,
+            DestinationResolver destinations,
+            ConfirmAggregator confirms,
             MessagePool.Share memory,
             MoveCounters tally,
             Supplier<@Nullable String> refusal) {
         this.source = source;
         this.destinations = destinations;
-        this.sender = new Sender(destinations, confirms);
+        this.sender = new MoveSender(destinations, confirms);
         this.confirms = confirms;
         this.memory = memory;
         this.tally = tally;
@@ -134,11 +134,11 @@ final class MessageMove {
         }
     }
 
-    private void sent(List<Sender.Sent> round) {
+    private void sent(List<MoveSender.SendResult> round) {
         List<Delivery> confirmed = new ArrayList<>();
         List<String> obstacles = new ArrayList<>();
         boolean hasOneDestination = view().request().destination() != null;
-        for (Sender.Sent each : round) {
+        for (MoveSender.SendResult each : round) {
             String obstacle = each.way().obstacle();
             if (obstacle == null) {
                 confirmed.add(each.delivery());

@@ -1,8 +1,8 @@
 package io.leveret.node.broker.move;
 
+import io.leveret.node.broker.message.IdRangeSet;
+import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.Message;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.message.RunSetBuilder;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscription;
@@ -106,8 +106,8 @@ final class MoveSource implements Subscriber {
     }
 
     /** Acks deliveries. @return their ids, by which a later leader knows them, too */
-    RunSet ack(List<Delivery> deliveries) {
-        RunSetBuilder ids = new RunSetBuilder();
+    IdRangeSet ack(List<Delivery> deliveries) {
+        IdRangeSetBuilder ids = new IdRangeSetBuilder();
         for (Delivery each : deliveries) {
             subscription().identified(each.number, each.number, ids);
             subscription().settle(each.number, each.number, Subscription.Settlement.ACK);

@@ -1,9 +1,9 @@
 package io.leveret.node.broker.queue;
 
 import io.leveret.model.QueueName;
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.RunSet;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +40,7 @@ public interface QueueHandle {
      * @param number of the channel, as a publish has one
      * @param ids may be empty: then the answer covers only what the channel sent before
      */
-    void settle(Publisher publisher, long number, RunSet ids);
+    void settle(Publisher publisher, long number, IdRangeSet ids);
 
     /**
      * The channel closed. Its publishes are still answered and take memory until then. They are dropped if the publisher
@@ -54,7 +54,7 @@ public interface QueueHandle {
      *
      * @param floor all older dead letters have left, too
      */
-    void deadLettersSettled(Publisher publisher, MessageId floor, RunSet deadLetters);
+    void deadLettersSettled(Publisher publisher, MessageId floor, IdRangeSet deadLetters);
 
     /**
      * Opens a subscription; deliveries may come before the stage completes. Fails with {@link

@@ -1,6 +1,6 @@
 package io.leveret.node.broker.queue;
 
-import io.leveret.node.broker.message.RunSetBuilder;
+import io.leveret.node.broker.message.IdRangeSetBuilder;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -29,7 +29,7 @@ public interface Subscription {
      *
      * @return how many of them are known
      */
-    int identified(long from, long to, RunSetBuilder ids);
+    int identified(long from, long to, IdRangeSetBuilder ids);
 
     /**
      * Limits the unsettled deliveries, beside the prefetch of the options. A far queue would otherwise send thousands of

@@ -4,16 +4,16 @@ import io.leveret.model.QueueName;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
-import io.leveret.node.broker.definitions.PolicyMatchers;
+import io.leveret.node.broker.definitions.PolicyMatcherCache;
+import io.leveret.node.broker.message.IdRangeSet;
+import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.Origin;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.message.RunSetBuilder;
-import io.leveret.node.broker.queue.DeadLetterSink;
+import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.DeadLetterSource;
-import io.leveret.node.broker.queue.QueueEvent;
 import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.queue.core.DeadLetterSink;
+import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 import java.lang.ref.WeakReference;
@@ -59,19 +59,19 @@ final class DeadLetterPublisher implements DeadLetterSink {
     private final QueueName queue;
     private final DeadLetterSource source;
     private final SerialExecutor executor;
-    private final Confirms confirms;
+    private final ConfirmAggregator confirms;
     /** The targets of each dead letter that has not left its source for good. */
     private final Map<MessageId, List<QueueHandle>> receivers = new HashMap<>();
     /** For each target: dead letters that have left their source, and of which the target was not told yet. */
-    private final Map<QueueHandle, RunSetBuilder> untold = new LinkedHashMap<>();
+    private final Map<QueueHandle, IdRangeSetBuilder> untold = new LinkedHashMap<>();
 
     /**
      * Dead letters that found no queue, until this node has caught up with the cluster. Bounded like those in flight.
      */
-    private final List<InFlight> unsure = new ArrayList<>();
+    private final List<InFlightDeadLetter> unsure = new ArrayList<>();
 
     /** Dead letters that wait for current definitions. Bounded like those in flight. */
-    private final ArrayDeque<InFlight> stalled = new ArrayDeque<>();
+    private final ArrayDeque<InFlightDeadLetter> stalled = new ArrayDeque<>();
 
     private boolean isAsking;
     /** Weak, or each idle queue would keep definitions that were deleted since. */
@@ -86,20 +86,20 @@ final class DeadLetterPublisher implements DeadLetterSink {
     private boolean isAsked;
 
     /** The services that the dead-letter publishers of all queues share. */
-    record Services(VirtualHosts vhosts, Definitions definitions, PolicyMatchers policies, NodeClock clock) {}
+    record Services(VirtualHosts vhosts, Definitions definitions, PolicyMatcherCache policies, NodeClock clock) {}
 
     DeadLetterPublisher(Services services, QueueName queue, DeadLetterSource source, SerialExecutor executor) {
         this.services = services;
         this.queue = queue;
         this.source = source;
         this.executor = executor;
-        this.confirms = new Confirms(executor, services.vhosts().memory(), true, source);
+        this.confirms = new ConfirmAggregator(executor, services.vhosts().memory(), true, source);
     }
 
     @Override
     public void deadLetter(@Nullable MessageId id, Message message, QueueEvent.Reason why, Runnable committed) {
         isAsked = true;
-        send(new InFlight(id, message, why, committed));
+        send(new InFlightDeadLetter(id, message, why, committed));
         isAsked = false;
     }
 
@@ -118,7 +118,7 @@ final class DeadLetterPublisher implements DeadLetterSink {
      * The caller of {@link #deadLetter} expects no answer before it returns. So an immediate answer is handed over as a
      * task.
      */
-    private void done(InFlight deadLetter) {
+    private void done(InFlightDeadLetter deadLetter) {
         if (isAsked) {
             executor.execute(deadLetter.committed);
         } else {
@@ -126,7 +126,7 @@ final class DeadLetterPublisher implements DeadLetterSink {
         }
     }
 
-    private void send(InFlight deadLetter) {
+    private void send(InFlightDeadLetter deadLetter) {
         stalled.add(deadLetter);
         if (stalled.size() == 1) {
             sendStalled();
@@ -135,7 +135,7 @@ final class DeadLetterPublisher implements DeadLetterSink {
 
     /** Sends the waiting dead letters in order, for as long as this node may route. */
     private void sendStalled() {
-        for (InFlight next = stalled.peek(); next != null && !isClosed; next = stalled.peek()) {
+        for (InFlightDeadLetter next = stalled.peek(); next != null && !isClosed; next = stalled.peek()) {
             try {
                 route(next);
             } catch (StaleDefinitionsException e) {
@@ -149,17 +149,17 @@ final class DeadLetterPublisher implements DeadLetterSink {
         }
     }
 
-    private void route(InFlight deadLetter) {
+    private void route(InFlightDeadLetter deadLetter) {
         DeadLetterTarget to = target();
         VirtualHost vhost = services.vhosts().find(queue.vhost());
         if (to == null || vhost == null) {
             done(deadLetter);
             return;
         }
-        DeathHeaders.Dead dead = DeathHeaders.dead(
+        DeathHeaders.DeadLetter dead = DeathHeaders.dead(
                 deadLetter.message, queue, deadLetter.why, to, services.clock().currentTimeMillis());
-        PublishPath path = vhost.path(WayIn.DEAD_LETTER);
-        Routed route = route(path, dead.message());
+        PublishPath path = vhost.path(PublishSource.DEAD_LETTER);
+        RoutedMessage route = route(path, dead.message());
         List<QueueHandle> queues = withoutCircles(dead, deadLetter.why, route.queues());
         if (!queues.isEmpty()) {
             publish(path, deadLetter, route.message(), queues);
@@ -181,7 +181,7 @@ final class DeadLetterPublisher implements DeadLetterSink {
      */
     private void ask(VirtualHost vhost) {
         isAsking = true;
-        List<InFlight> asked = List.copyOf(unsure);
+        List<InFlightDeadLetter> asked = List.copyOf(unsure);
         unsure.clear();
         vhost.upToDate()
                 .whenComplete((nothing, failure) -> executor.execute(() -> {
@@ -189,7 +189,7 @@ final class DeadLetterPublisher implements DeadLetterSink {
                     if (isClosed) {
                         return;
                     }
-                    for (InFlight each : asked) {
+                    for (InFlightDeadLetter each : asked) {
                         // A read that failed proves nothing, so it is repeated.
                         each.isSure = failure == null;
                         if (each.isSure) {
@@ -204,16 +204,17 @@ final class DeadLetterPublisher implements DeadLetterSink {
                 }));
     }
 
-    private Routed route(PublishPath path, Message dead) {
+    private RoutedMessage route(PublishPath path, Message dead) {
         try {
             return path.admit(dead);
         } catch (BrokerException e) {
             LOG.debug("a dead letter of {} has no exchange: {}", queue, e.getMessage());
-            return new Routed(dead, List.of());
+            return new RoutedMessage(dead, List.of());
         }
     }
 
-    private List<QueueHandle> withoutCircles(DeathHeaders.Dead dead, QueueEvent.Reason why, List<QueueHandle> queues) {
+    private List<QueueHandle> withoutCircles(
+            DeathHeaders.DeadLetter dead, QueueEvent.Reason why, List<QueueHandle> queues) {
         List<String> circles = DeathHeaders.circles(
                 dead, why, queues.stream().map(each -> each.name().value()).toList());
         return circles.isEmpty()
@@ -223,19 +224,22 @@ final class DeadLetterPublisher implements DeadLetterSink {
                         .toList();
     }
 
-    private void publish(PublishPath path, InFlight deadLetter, Message dead, List<QueueHandle> queues) {
+    private void publish(PublishPath path, InFlightDeadLetter deadLetter, Message dead, List<QueueHandle> queues) {
         Message named = dead;
         if (deadLetter.id != null) {
             receivers.put(deadLetter.id, queues);
-            named = dead.withOrigin(Origin.ofDeadLetter(source.incarnation(), deadLetter.id));
+            named = dead.withOrigin(PublishId.ofDeadLetter(source.incarnation(), deadLetter.id));
         }
         boolean isResent = deadLetter.wasSent;
         deadLetter.wasSent = true;
         confirms.publish(
-                path, new Routed(named, queues), isResent, refusing -> answered(deadLetter, !refusing.isEmpty()));
+                path,
+                new RoutedMessage(named, queues),
+                isResent,
+                refusing -> answered(deadLetter, !refusing.isEmpty()));
     }
 
-    private void answered(InFlight deadLetter, boolean isRefused) {
+    private void answered(InFlightDeadLetter deadLetter, boolean isRefused) {
         if (isClosed) {
             return;
         }
@@ -247,7 +251,7 @@ final class DeadLetterPublisher implements DeadLetterSink {
         }
     }
 
-    private void hold(InFlight deadLetter) {
+    private void hold(InFlightDeadLetter deadLetter) {
         long delay = Math.min(RETRY_NANOS_MAX, RETRY_NANOS_MIN << Math.min(deadLetter.tries, 16));
         if (deadLetter.tries++ == 0) {
             LOG.info("no queue accepts a dead letter of {}; retrying later", queue);
@@ -276,7 +280,7 @@ final class DeadLetterPublisher implements DeadLetterSink {
     // Dead letters that have left their source for good.
 
     @Override
-    public void settled(RunSet deadLetters, MessageId lowest) {
+    public void settled(IdRangeSet deadLetters, MessageId lowest) {
         floor = lowest;
         for (int run = 0; run < deadLetters.runCount(); run++) {
             for (long index = deadLetters.firstIndex(run); index <= deadLetters.lastIndex(run); index++) {
@@ -300,7 +304,8 @@ final class DeadLetterPublisher implements DeadLetterSink {
         List<QueueHandle> queues = receivers.remove(deadLetter);
         if (queues != null) {
             for (QueueHandle each : queues) {
-                untold.computeIfAbsent(each, none -> new RunSetBuilder()).add(deadLetter.epoch(), deadLetter.index());
+                untold.computeIfAbsent(each, none -> new IdRangeSetBuilder())
+                        .add(deadLetter.epoch(), deadLetter.index());
                 untoldCount++;
             }
         }
@@ -323,7 +328,7 @@ final class DeadLetterPublisher implements DeadLetterSink {
     }
 
     /** A dead letter that is not committed. */
-    private static final class InFlight {
+    private static final class InFlightDeadLetter {
         private final @Nullable MessageId id;
         private final Message message;
         private final QueueEvent.Reason why;
@@ -332,7 +337,7 @@ final class DeadLetterPublisher implements DeadLetterSink {
         private boolean wasSent;
         private boolean isSure;
 
-        InFlight(@Nullable MessageId id, Message message, QueueEvent.Reason why, Runnable committed) {
+        InFlightDeadLetter(@Nullable MessageId id, Message message, QueueEvent.Reason why, Runnable committed) {
             this.id = id;
             this.message = message;
             this.why = why;

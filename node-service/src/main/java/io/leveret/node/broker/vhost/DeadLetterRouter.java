@@ -2,9 +2,9 @@ package io.leveret.node.broker.vhost;
 
 import io.leveret.model.QueueName;
 import io.leveret.node.broker.definitions.Definitions;
-import io.leveret.node.broker.definitions.PolicyMatchers;
-import io.leveret.node.broker.queue.DeadLetterSink;
+import io.leveret.node.broker.definitions.PolicyMatcherCache;
 import io.leveret.node.broker.queue.DeadLetterSource;
+import io.leveret.node.broker.queue.core.DeadLetterSink;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 
@@ -17,7 +17,7 @@ public final class DeadLetterRouter {
     private final DeadLetterPublisher.Services services;
 
     public DeadLetterRouter(VirtualHosts vhosts, Definitions definitions, NodeClock clock) {
-        services = new DeadLetterPublisher.Services(vhosts, definitions, new PolicyMatchers(), clock);
+        services = new DeadLetterPublisher.Services(vhosts, definitions, new PolicyMatcherCache(), clock);
     }
 
     /**

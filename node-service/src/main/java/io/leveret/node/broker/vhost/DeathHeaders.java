@@ -1,14 +1,14 @@
 package io.leveret.node.broker.vhost;
 
 import io.leveret.model.QueueName;
-import io.leveret.node.broker.message.CopyHeaders;
-import io.leveret.node.broker.message.Delay;
+import io.leveret.node.broker.message.CcHeaders;
+import io.leveret.node.broker.message.DelayHeader;
 import io.leveret.node.broker.message.EncodedValue;
 import io.leveret.node.broker.message.FieldTableException;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.MessagePropertiesBuilder;
-import io.leveret.node.broker.queue.QueueEvent.Reason;
+import io.leveret.node.broker.queue.core.QueueEvent.Reason;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Date;
@@ -32,7 +32,7 @@ final class DeathHeaders {
     private DeathHeaders() {}
 
     /** A message as it goes to the dead-letter exchange, and its deaths, the latest first. */
-    record Dead(Message message, List<Death> deaths) {}
+    record DeadLetter(Message message, List<Death> deaths) {}
 
     /**
      * One entry of {@code x-death}.
@@ -57,16 +57,16 @@ final class DeathHeaders {
     }
 
     /** The message as it goes to the dead-letter exchange. Other headers keep their bytes. */
-    static Dead dead(Message message, QueueName queue, Reason why, DeadLetterTarget target, long nowMillis) {
+    static DeadLetter dead(Message message, QueueName queue, Reason why, DeadLetterTarget target, long nowMillis) {
         if (target.isDelay()) {
-            return new Dead(Delay.over(message, target.exchange()), List.of());
+            return new DeadLetter(DelayHeader.over(message, target.exchange()), List.of());
         }
         MessageProperties properties = MessageProperties.of(message);
         MessagePropertiesBuilder builder = properties.toBuilder().expiration(null);
         Map<String, @Nullable Object> headers = readable(properties, builder);
         Map<String, @Nullable Object> changes = new LinkedHashMap<>();
         String reason = word(why);
-        List<String> keys = CopyHeaders.shownKeys(message.routingKey(), headers);
+        List<String> keys = CcHeaders.shownKeys(message.routingKey(), headers);
         List<Death> deaths = deaths(properties, headers);
         add(deaths, entry(message, queue.value(), reason, keys, properties.expiration(), nowMillis));
         changes.put("x-last-death-reason", reason);
@@ -80,14 +80,14 @@ final class DeathHeaders {
         }
 
         String key = target.routingKey();
-        builder.changeHeaders(key == null ? Set.of() : Set.of(CopyHeaders.CC, CopyHeaders.BCC), changes);
+        builder.changeHeaders(key == null ? Set.of() : Set.of(CcHeaders.CC, CcHeaders.BCC), changes);
         Message dead = new Message(
                 target.exchange(),
                 key == null ? message.routingKey() : key,
                 builder.toBytes(),
                 message.body(),
                 message.isPersistent());
-        return new Dead(dead, deaths);
+        return new DeadLetter(dead, deaths);
     }
 
     /**
@@ -109,7 +109,7 @@ final class DeathHeaders {
      *
      * @param queues the queues to which it was routed
      */
-    static List<String> circles(Dead dead, Reason why, List<String> queues) {
+    static List<String> circles(DeadLetter dead, Reason why, List<String> queues) {
         return word(why).equals(REJECTED)
                 ? List.of()
                 : queues.stream()

@@ -13,7 +13,7 @@ import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.DelayQueue;
-import io.leveret.node.broker.definitions.Equivalence;
+import io.leveret.node.broker.definitions.EquivalenceCheck;
 import io.leveret.node.broker.exchange.Exchange;
 import io.leveret.node.broker.message.FieldTableCodec;
 import java.util.Map;
@@ -108,7 +108,7 @@ final class ExchangeDeclarations {
                     if (current == null) {
                         return DefinitionSubmitter.failed(ifNew); // deleted since
                     }
-                    String difference = Equivalence.difference(current, asked);
+                    String difference = EquivalenceCheck.difference(current, asked);
                     return difference == null ? done() : refused(BrokerException.Kind.PRECONDITION_FAILED, difference);
                 });
     }

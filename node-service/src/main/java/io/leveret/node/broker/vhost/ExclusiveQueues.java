@@ -20,7 +20,7 @@ final class ExclusiveQueues {
     private static final int SWEPT_AT_MIN = 16;
 
     private final Definitions definitions;
-    private final ConcurrentMap<String, Owned> byOwner = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, OwnedQueues> byOwner = new ConcurrentHashMap<>();
     private final ConcurrentMap<QueueName, CompletableFuture<?>> deletions = new ConcurrentHashMap<>();
 
     ExclusiveQueues(Definitions definitions) {
@@ -32,7 +32,7 @@ final class ExclusiveQueues {
         CompletableFuture<Boolean> isDecided = done.handle((result, fault) -> fault == null || isRefusal(fault))
                 .toCompletableFuture();
         byOwner.compute(owner, (key, known) -> {
-            Owned owned = known == null ? new Owned() : known;
+            OwnedQueues owned = known == null ? new OwnedQueues() : known;
             owned.add(queue, isDecided);
             return owned;
         });
@@ -45,7 +45,7 @@ final class ExclusiveQueues {
 
     /** Forgets the owner; completes with its queues when nothing that it declared is still being decided. */
     CompletionStage<Set<QueueName>> remove(String owner) {
-        Owned owned = byOwner.remove(owner);
+        OwnedQueues owned = byOwner.remove(owner);
         return owned == null
                 ? CompletableFuture.completedFuture(Set.of())
                 : CompletableFuture.allOf(owned.names.values().toArray(CompletableFuture<?>[]::new))
@@ -65,7 +65,7 @@ final class ExclusiveQueues {
     }
 
     /** The queues of one owner. Changed only under the lock of its entry, or after its removal. */
-    private final class Owned {
+    private final class OwnedQueues {
         /** Each completes with true when its declarations are answered, and with false if one may still take effect. */
         private final Map<QueueName, CompletableFuture<Boolean>> names = new HashMap<>();
 
@@ -89,7 +89,7 @@ final class ExclusiveQueues {
 
     /** The number of names that are noted for an owner. */
     int noted(String owner) {
-        Owned owned = byOwner.get(owner);
+        OwnedQueues owned = byOwner.get(owner);
         return owned == null ? 0 : owned.names.size();
     }
 }

@@ -3,7 +3,7 @@ package io.leveret.node.broker.vhost;
 import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.Definitions;
-import io.leveret.node.broker.message.CopyHeaders;
+import io.leveret.node.broker.message.CcHeaders;
 import io.leveret.node.broker.message.FieldTableException;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
@@ -35,7 +35,7 @@ public final class Firehose {
     }
 
     /** The channel of a client, or with channel 0 a request or a bridge. */
-    public record Tap(String connection, int channel, String user) {}
+    public record TraceContext(String connection, int channel, String user) {}
 
     /** Whether tracing is on. Cheap enough to ask for each message. */
     public boolean isOn() {
@@ -43,7 +43,7 @@ public final class Firehose {
     }
 
     /** A message was published. As in RabbitMQ, a reply address is listed as a queue. */
-    void published(Tap tap, Routed routed) {
+    void published(TraceContext tap, RoutedMessage routed) {
         Message message = routed.message();
         Map<String, Object> headers = headers(tap, message);
         Stream<String> queues = routed.queues().stream().map(each -> each.name().value());
@@ -63,17 +63,17 @@ public final class Firehose {
     }
 
     /** A client gets a message from this queue. */
-    public void delivered(Tap tap, Message message, String queue, boolean isRedelivered) {
+    public void delivered(TraceContext tap, Message message, String queue, boolean isRedelivered) {
         Map<String, Object> headers = headers(tap, message);
         headers.put("redelivered", isRedelivered ? 1 : 0);
         trace(message, "deliver." + queue, headers);
     }
 
-    private Map<String, Object> headers(Tap tap, Message message) {
+    private Map<String, Object> headers(TraceContext tap, Message message) {
         Map<String, Object> headers = new LinkedHashMap<>();
         headers.put("exchange_name", message.exchange());
-        MessageProperties properties = MessageProperties.of(CopyHeaders.shown(message));
-        headers.put("routing_keys", CopyHeaders.routingKeys(message.routingKey(), properties.headers()));
+        MessageProperties properties = MessageProperties.of(CcHeaders.shown(message));
+        headers.put("routing_keys", CcHeaders.routingKeys(message.routingKey(), properties.headers()));
         headers.put("properties", properties.fields());
         headers.put("node", node);
         headers.put("vhost", vhost.value());

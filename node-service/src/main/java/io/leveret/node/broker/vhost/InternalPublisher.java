@@ -13,11 +13,11 @@ final class InternalPublisher {
     private static final Logger LOG = LoggerFactory.getLogger(InternalPublisher.class);
     private static final long UNANSWERED_BYTES_MAX = 32 << 20;
 
-    private final Confirms confirms;
+    private final ConfirmAggregator confirms;
     private final AtomicLong unansweredBytes = new AtomicLong();
     private final AtomicLong dropped = new AtomicLong();
 
-    InternalPublisher(Confirms confirms) {
+    InternalPublisher(ConfirmAggregator confirms) {
         this.confirms = confirms;
     }
 

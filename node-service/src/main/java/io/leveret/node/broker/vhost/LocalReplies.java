@@ -17,7 +17,7 @@ public final class LocalReplies implements ReplyRoutes {
     private final Randomness randomness;
     private final IntSupplier nodeNumber;
     private final AtomicLong numbers = new AtomicLong();
-    private final ConcurrentMap<Long, Open> open = new ConcurrentHashMap<>();
+    private final ConcurrentMap<Long, Registration> open = new ConcurrentHashMap<>();
 
     /** @param nodeNumber of this node, asked when a channel begins to await answers */
     public LocalReplies(Randomness randomness, IntSupplier nodeNumber) {
@@ -25,7 +25,7 @@ public final class LocalReplies implements ReplyRoutes {
         this.nodeNumber = nodeNumber;
     }
 
-    private record Open(ReplyAddress address, ReplyConsumer consumer) {}
+    private record Registration(ReplyAddress address, ReplyConsumer consumer) {}
 
     @Override
     public ReplyAddress open(ReplyConsumer consumer) {
@@ -33,7 +33,7 @@ public final class LocalReplies implements ReplyRoutes {
         randomness.fill(random);
         ReplyAddress address =
                 new ReplyAddress(nodeNumber.getAsInt(), numbers.incrementAndGet(), ReplyAddress.key(random));
-        open.put(address.number(), new Open(address, consumer));
+        open.put(address.number(), new Registration(address, consumer));
         return address;
     }
 
@@ -44,7 +44,7 @@ public final class LocalReplies implements ReplyRoutes {
 
     /** The consumer at an address of this node; null when it is gone, or the address is forged. */
     public @Nullable ReplyConsumer find(ReplyAddress address) {
-        Open found = open.get(address.number());
+        Registration found = open.get(address.number());
         return found != null && found.address.hasKey(address.key()) ? found.consumer : null;
     }
 

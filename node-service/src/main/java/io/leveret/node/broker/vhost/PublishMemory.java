@@ -59,11 +59,11 @@ public final class PublishMemory {
     }
 
     /** The cost of all copies of a message, without the message itself. */
-    public static long copyCost(Routed routed) {
+    public static long copyCost(RoutedMessage routed) {
         return (long) costPerCopy(routed) * routed.receivers();
     }
 
-    private static int costPerCopy(Routed routed) {
+    private static int costPerCopy(RoutedMessage routed) {
         int receivers = routed.receivers();
         if (receivers <= 1) {
             return COPY_OVERHEAD_BYTES;
@@ -140,9 +140,9 @@ public final class PublishMemory {
      *
      * @param messageBytes 0 if the caller accounts for the message elsewhere
      * @param isReserved whether its copies were reserved with {@link #reserveCopies}
-     * @param isStalled the result of {@link Routed#isStalled}
+     * @param isStalled the result of {@link RoutedMessage#isStalled}
      */
-    public Charge charge(int messageBytes, Routed routed, boolean isReserved, boolean isStalled) {
+    public Charge charge(int messageBytes, RoutedMessage routed, boolean isReserved, boolean isStalled) {
         Charge charge = new Charge(messageBytes, costPerCopy(routed), routed.receivers(), isReserved);
         activeBytes += isReserved ? messageBytes : charge.bytes();
         int bodyBytes = routed.message().body().length;

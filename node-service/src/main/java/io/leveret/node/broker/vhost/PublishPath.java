@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.leveret.model.ExchangeName;
 import io.leveret.model.VhostName;
-import io.leveret.node.broker.auth.UserRights;
+import io.leveret.node.broker.auth.PermissionChecker;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.message.Expiration;
@@ -13,47 +13,48 @@ import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.Property;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.queue.QueueHandle;
-import io.leveret.node.broker.vhost.WayIn.Rule;
+import io.leveret.node.broker.vhost.PublishSource.Rule;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The path of one publisher's messages into a vhost. It applies the rules that its {@link WayIn} has, in three steps:
+ * The path of one publisher's messages into a vhost. It applies the rules that its {@link PublishSource} has, in three steps:
  * {@link #blockedBy}, {@link #admit} and {@link #send}. Between them the publisher may wait, as a transaction does. One
  * thread admits, and nothing here blocks.
  */
 public final class PublishPath {
-    private final WayIn way;
+    private final PublishSource way;
     private final VhostName vhost;
     private final Router router;
     private final Firehose firehose;
     private final PublishServices services;
-    private final @Nullable Author author;
+    private final @Nullable UserContext author;
 
     /** The exchange for which the write permission was checked in this batch. */
     private @Nullable String allowedExchange;
 
-    private UserRights.RoutingKeys allowedKeys = key -> {};
+    private PermissionChecker.RoutingKeyChecker allowedKeys = key -> {};
 
     /** Who publishes, unless it is the broker itself. */
-    record Author(UserRights rights, Supplier<Firehose.Tap> tap, PublishServices.Counts counts) {}
+    record UserContext(
+            PermissionChecker rights, Supplier<Firehose.TraceContext> tap, PublishServices.PublishRecorder counts) {}
 
     /** Gives each copy of a message the number under which it is answered. */
     @FunctionalInterface
-    public interface Numbering {
+    public interface SequenceAssigner {
         /** @param queue null for a direct reply */
         long numberFor(@Nullable QueueHandle queue, Message message);
     }
 
     PublishPath(
-            WayIn way,
+            PublishSource way,
             VhostName vhost,
             Router router,
             Firehose firehose,
             PublishServices services,
-            @Nullable Author author) {
+            @Nullable UserContext author) {
         this.way = way;
         this.vhost = vhost;
         this.router = router;
@@ -72,20 +73,20 @@ public final class PublishPath {
      * {@link BrokerException}. After NOT_FOUND the caller may wait for {@link VirtualHost#upToDate} and try again. It must do so
      * with {@link #whenCurrent} after a {@link StaleDefinitionsException}.
      */
-    public Routed admit(Message message) {
+    public RoutedMessage admit(Message message) {
         endBatch();
         checkSize(message);
         return admitInBatch(message, false);
     }
 
     /** As {@link #admit}, for a message that passes no exchange. It takes the permissions for the default exchange. */
-    public Routed admit(Message message, QueueHandle queue) {
+    public RoutedMessage admit(Message message, QueueHandle queue) {
         endBatch();
         checkSize(message);
         routingImage(); // the handle may belong to a queue that another node has replaced
         checkRights("", queue.name().value());
         checkProperties(message);
-        return new Routed(message, List.of(queue));
+        return new RoutedMessage(message, List.of(queue));
     }
 
     /**
@@ -94,15 +95,15 @@ public final class PublishPath {
      *
      * @param isPlain the caller knows that the message has no user_id and no expiration, which saves decoding it
      */
-    public Routed admitInBatch(Message message, boolean isPlain) {
+    public RoutedMessage admitInBatch(Message message, boolean isPlain) {
         DefinitionsImage image = routingImage();
         checkRights(message.exchange(), message.routingKey());
-        Routed routed = router.route(message, image, way.has(Rule.INTERNAL_EXCHANGES));
+        RoutedMessage routed = router.route(message, image, way.has(Rule.INTERNAL_EXCHANGES));
         if (!isPlain) {
             checkProperties(message);
         }
         if (!way.has(Rule.REPLIES) && !routed.replies().isEmpty()) {
-            routed = new Routed(routed.message(), routed.queues());
+            routed = new RoutedMessage(routed.message(), routed.queues());
         }
         return way.has(Rule.STANDBY_COPY) ? router.withCopy(routed) : routed;
     }
@@ -185,11 +186,11 @@ public final class PublishPath {
 
     /**
      * Traces and counts a message, and passes it on. Called on the publisher's executor, also for an unroutable message.
-     * {@link Routed#receivers} answers follow, now or later.
+     * {@link RoutedMessage#receivers} answers follow, now or later.
      *
      * @param isRepeated see {@link QueueHandle#publishAgain}
      */
-    public void send(Publisher publisher, Numbering numbers, Routed routed, boolean isRepeated) {
+    public void send(Publisher publisher, SequenceAssigner numbers, RoutedMessage routed, boolean isRepeated) {
         List<QueueHandle> queues = routed.queues();
         Message message = routed.message().isWorthSharing(queues.size())
                 ? routed.message().shared()
@@ -198,7 +199,7 @@ public final class PublishPath {
             requireNonNull(author).counts.published(vhost, message.exchange(), queues.size());
         }
         // A shovel that moves traces within their vhost would otherwise feed itself.
-        if (way.has(Rule.TRACING) && firehose.isOn() && !(way == WayIn.BRIDGE && Firehose.isTrace(message))) {
+        if (way.has(Rule.TRACING) && firehose.isOn() && !(way == PublishSource.BRIDGE && Firehose.isTrace(message))) {
             firehose.published(requireNonNull(author).tap.get(), routed);
         }
         for (int i = 0; i < queues.size(); i++) {

@@ -17,11 +17,11 @@ public record PublishServices(
         int messageBytesMax,
         ReplyRoutes replies,
         Function<VhostName, @Nullable String> blockedBy,
-        Counts totals,
+        PublishRecorder totals,
         MessagePool memory) {
     /** Counts publishes. */
     @FunctionalInterface
-    public interface Counts {
+    public interface PublishRecorder {
         void published(VhostName vhost, String exchange, int queues);
     }
 }

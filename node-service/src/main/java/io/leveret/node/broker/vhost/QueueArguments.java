@@ -4,7 +4,7 @@ import io.leveret.model.QueueName;
 import io.leveret.model.ShortString;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DelayQueue;
-import io.leveret.node.broker.definitions.Equivalence;
+import io.leveret.node.broker.definitions.EquivalenceCheck;
 import io.leveret.node.broker.message.FieldTableCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -79,7 +79,7 @@ final class QueueArguments {
             return Optional.empty(); // the type itself is wrong
         }
         return arguments.keySet().stream()
-                .filter(Equivalence.foreignArguments(isQuorum)::contains)
+                .filter(EquivalenceCheck.foreignArguments(isQuorum)::contains)
                 .sorted()
                 .findFirst()
                 .map(name -> "invalid arg '" + name + "' for queue " + queue + " of queue type rabbit_"

@@ -10,7 +10,7 @@ import io.leveret.model.definition.QueueKind;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
-import io.leveret.node.broker.definitions.Equivalence;
+import io.leveret.node.broker.definitions.EquivalenceCheck;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.QueueOwner;
 import io.leveret.node.broker.queue.QueueCounts;
@@ -188,7 +188,7 @@ final class QueueDeclarations {
 
     private CompletionStage<DeclaredQueue> declareAgain(
             QueueDefinition current, QueueDefinition asked, boolean isSameOwner) {
-        String difference = Equivalence.difference(current, asked);
+        String difference = EquivalenceCheck.difference(current, asked);
         if (isSameOwner && difference == null) {
             return propagated(counted(current.name()));
         }

@@ -7,11 +7,11 @@ import io.leveret.model.VhostName;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.node.broker.definitions.DefinitionsImage;
-import io.leveret.node.broker.definitions.PolicyMatchers;
+import io.leveret.node.broker.definitions.PolicyMatcherCache;
 import io.leveret.node.broker.exchange.Exchange;
-import io.leveret.node.broker.exchange.RouteBasis;
-import io.leveret.node.broker.exchange.Routing;
-import io.leveret.node.broker.exchange.RoutingKeys;
+import io.leveret.node.broker.exchange.MessageRouter;
+import io.leveret.node.broker.exchange.RouteDependency;
+import io.leveret.node.broker.exchange.RoutingInput;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,7 @@ final class RouteCache {
     private static final int ROUTE_BYTES = 130;
     private static final int QUEUE_BYTES = 32;
 
-    private final PolicyMatchers policies = new PolicyMatchers();
+    private final PolicyMatcherCache policies = new PolicyMatcherCache();
     private volatile Generation current = new Generation(DefinitionsImage.EMPTY);
 
     private static final class Generation {
@@ -94,9 +94,9 @@ final class RouteCache {
     }
 
     /** Routes a message, and remembers the result if it holds for others. */
-    List<QueueName> route(Entry entry, RoutingKeys keys) {
+    List<QueueName> route(Entry entry, RoutingInput keys) {
         VhostName vhost = entry.exchange.definition().name().vhost();
-        Routing.Result result = Routing.route(entry.exchange, keys, name -> {
+        MessageRouter.Result result = MessageRouter.route(entry.exchange, keys, name -> {
             Entry other = find(vhost, name, entry.generation);
             return other == null ? null : other.exchange;
         });
@@ -107,10 +107,10 @@ final class RouteCache {
             }
         }
         String key = keys.routingKeys().get(0);
-        if (result.basis() == RouteBasis.NOTHING) {
+        if (result.basis() == RouteDependency.NOTHING) {
             entry.forAnyKey = queues;
             count(entry.generation, "", queues);
-        } else if (result.basis() == RouteBasis.KEYS && keys.routingKeys().size() == 1) {
+        } else if (result.basis() == RouteDependency.KEYS && keys.routingKeys().size() == 1) {
             entry.byKey.put(key, queues);
             count(entry.generation, key, queues);
         }

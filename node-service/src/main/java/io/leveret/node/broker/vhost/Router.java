@@ -6,9 +6,9 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
-import io.leveret.node.broker.exchange.Routing;
-import io.leveret.node.broker.exchange.RoutingKeys;
-import io.leveret.node.broker.message.CopyHeaders;
+import io.leveret.node.broker.exchange.MessageRouter;
+import io.leveret.node.broker.exchange.RoutingInput;
+import io.leveret.node.broker.message.CcHeaders;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.queue.QueueHandle;
@@ -48,8 +48,8 @@ final class Router {
      *
      * @param isFromOutside whether internal exchanges refuse it
      */
-    Routed route(Message message, DefinitionsImage image, boolean isFromOutside) {
-        boolean hasCopies = CopyHeaders.mayBeIn(message.header());
+    RoutedMessage route(Message message, DefinitionsImage image, boolean isFromOutside) {
+        boolean hasCopies = CcHeaders.mayBeIn(message.header());
         if (message.exchange().isEmpty()) {
             return hasCopies ? routeCopies(message, null) : toQueue(message);
         }
@@ -71,13 +71,13 @@ final class Router {
         if (queues == null) {
             MessageProperties properties = MessageProperties.of(message);
             queues = routes.route(
-                    entry, new RoutingKeys(List.of(message.routingKey()), properties.headers(), properties));
+                    entry, new RoutingInput(List.of(message.routingKey()), properties.headers(), properties));
         }
-        return new Routed(message, handles(queues));
+        return new RoutedMessage(message, handles(queues));
     }
 
     /** Adds the queue of copies, if the vhost has one and the message reaches a durable queue. */
-    Routed withCopy(Routed routed) {
+    RoutedMessage withCopy(RoutedMessage routed) {
         QueueHandle copy = routed.queues().isEmpty() ? null : services.queues().find(copies);
         if (copy == null
                 || routed.queues().contains(copy)
@@ -86,7 +86,7 @@ final class Router {
         }
         List<QueueHandle> queues = new ArrayList<>(routed.queues());
         queues.add(copy);
-        return new Routed(routed.message(), queues, routed.replies());
+        return new RoutedMessage(routed.message(), queues, routed.replies());
     }
 
     private boolean isDurable(QueueHandle queue) {
@@ -95,39 +95,43 @@ final class Router {
     }
 
     /** The current handles of the queues to which a message was routed. */
-    Routed current(Routed earlier) {
-        return new Routed(
+    RoutedMessage current(RoutedMessage earlier) {
+        return new RoutedMessage(
                 earlier.message(),
                 handles(earlier.queues().stream().map(QueueHandle::name).toList()),
                 earlier.replies());
     }
 
     /** Routes a message of the default exchange to the queue with the name of its routing key. */
-    private Routed toQueue(Message message) {
-        QueueHandle handle =
-                Routing.isAddressable(message.routingKey()) ? services.queues().find(name(message.routingKey())) : null;
+    private RoutedMessage toQueue(Message message) {
+        QueueHandle handle = MessageRouter.isAddressable(message.routingKey())
+                ? services.queues().find(name(message.routingKey()))
+                : null;
         return handle == null
-                ? new Routed(message, List.of(), replies(List.of(message.routingKey())))
-                : new Routed(message, List.of(handle));
+                ? new RoutedMessage(message, List.of(), replies(List.of(message.routingKey())))
+                : new RoutedMessage(message, List.of(handle));
     }
 
-    private Routed routeCopies(Message message, RouteCache.@Nullable Entry entry) {
+    private RoutedMessage routeCopies(Message message, RouteCache.@Nullable Entry entry) {
         MessageProperties properties = MessageProperties.of(message);
         Map<String, @Nullable Object> headers = properties.headers();
-        CopyHeaders.fault(headers).ifPresent(fault -> {
+        CcHeaders.fault(headers).ifPresent(fault -> {
             throw new BrokerException(Kind.PRECONDITION_FAILED, fault);
         });
-        List<String> keys = CopyHeaders.routingKeys(message.routingKey(), headers);
+        List<String> keys = CcHeaders.routingKeys(message.routingKey(), headers);
         List<QueueName> queues = entry == null
                 ? new LinkedHashSet<>(keys)
-                        .stream().filter(Routing::isAddressable).map(this::name).toList()
-                : routes.route(entry, new RoutingKeys(keys, headers, properties));
+                        .stream()
+                                .filter(MessageRouter::isAddressable)
+                                .map(this::name)
+                                .toList()
+                : routes.route(entry, new RoutingInput(keys, headers, properties));
         // A node of an earlier release would show BCC to consumers. None reads a delayed message.
         boolean isKept =
                 services.definitions().image().internal().featureFlags().contains(BCC_FLAG)
                         || queues.stream().allMatch(each -> QueueKind.of(each) == QueueKind.DELAY);
-        return new Routed(
-                isKept ? message : CopyHeaders.shown(message),
+        return new RoutedMessage(
+                isKept ? message : CcHeaders.shown(message),
                 handles(queues),
                 entry == null ? replies(keys) : List.of());
     }

@@ -11,10 +11,10 @@ import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
-import io.leveret.node.broker.auth.UserRights;
+import io.leveret.node.broker.auth.PermissionChecker;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
-import io.leveret.node.broker.definitions.PolicyMatchers;
+import io.leveret.node.broker.definitions.PolicyMatcherCache;
 import io.leveret.node.broker.queue.QueueHandle;
 import java.util.Base64;
 import java.util.Map;
@@ -40,7 +40,7 @@ public final class VirtualHost {
     private final VhostServices services;
     private final LongAdder declares;
     private final Router router;
-    private final PolicyMatchers policies;
+    private final PolicyMatcherCache policies;
     private final Firehose firehose;
     private final ExclusiveQueues exclusive;
     private final QueueDeclarations queues;
@@ -57,12 +57,12 @@ public final class VirtualHost {
         this.services = services;
         this.declares = declares;
         this.router = new Router(name, services, routes);
-        this.policies = new PolicyMatchers();
+        this.policies = new PolicyMatcherCache();
         this.firehose = new Firehose(
                 services.publishing().node(),
                 name,
                 services.definitions(),
-                message -> notices.publish(path(WayIn.NOTICE), message));
+                message -> notices.publish(path(PublishSource.NOTICE), message));
         this.exclusive = new ExclusiveQueues(services.definitions());
         DefinitionSubmitter agreement = new DefinitionSubmitter(services.definitions(), Definitions.BY_ITSELF);
         this.queues = new QueueDeclarations(name, services, agreement, exclusive);
@@ -100,26 +100,30 @@ public final class VirtualHost {
     }
 
     /** The path for messages that the broker or its operator publishes. */
-    public PublishPath path(WayIn way) {
+    public PublishPath path(PublishSource way) {
         return new PublishPath(way, name, router, firehose, services.publishing(), null);
     }
 
     /** The path for the messages of a user, which count in the totals of the node. */
-    public PublishPath path(WayIn way, UserRights rights, Supplier<Firehose.Tap> tap) {
+    public PublishPath path(PublishSource way, PermissionChecker rights, Supplier<Firehose.TraceContext> tap) {
         return path(way, rights, tap, services.publishing().totals());
     }
 
     /** The path for a publisher that has its own counters. */
-    public PublishPath path(WayIn way, UserRights rights, Supplier<Firehose.Tap> tap, PublishServices.Counts counts) {
+    public PublishPath path(
+            PublishSource way,
+            PermissionChecker rights,
+            Supplier<Firehose.TraceContext> tap,
+            PublishServices.PublishRecorder counts) {
         return new PublishPath(
-                way, name, router, firehose, services.publishing(), new PublishPath.Author(rights, tap, counts));
+                way, name, router, firehose, services.publishing(), new PublishPath.UserContext(rights, tap, counts));
     }
 
     /**
      * Updates an earlier result. Queues that were deleted since then are missing, and a queue that was declared again
      * is the new one.
      */
-    public Routed current(Routed earlier) {
+    public RoutedMessage current(RoutedMessage earlier) {
         return router.current(earlier);
     }
 

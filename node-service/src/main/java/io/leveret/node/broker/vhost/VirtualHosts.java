@@ -48,9 +48,9 @@ public final class VirtualHosts {
         return serials.getAndIncrement();
     }
 
-    /** A new publisher. @param isContinuedByOthers see {@link Confirms#isContinuedByOthers} */
-    public Confirms confirms(SerialExecutor executor, boolean isContinuedByOthers) {
-        return new Confirms(executor, memory(), isContinuedByOthers, null);
+    /** A new publisher. @param isContinuedByOthers see {@link ConfirmAggregator#isContinuedByOthers} */
+    public ConfirmAggregator confirms(SerialExecutor executor, boolean isContinuedByOthers) {
+        return new ConfirmAggregator(executor, memory(), isContinuedByOthers, null);
     }
 
     MessagePool memory() {
@@ -78,7 +78,7 @@ public final class VirtualHosts {
     public void publishEvent(Message event) {
         VirtualHost vhost = find(PredeclaredExchanges.EVENTS.vhost());
         if (vhost != null) {
-            events.publish(vhost.path(WayIn.NOTICE), event);
+            events.publish(vhost.path(PublishSource.NOTICE), event);
         }
     }
 

@@ -32,7 +32,7 @@ public final class ClusterSearch {
     private final int foundersMin;
     private final String idIfFounder;
     private final TreeMap<NodeName, MemberAddress> candidates = new TreeMap<>();
-    private volatile Greeting greeting;
+    private volatile DiscoveryResponse greeting;
     private String obstacle = "";
 
     /**
@@ -48,11 +48,11 @@ public final class ClusterSearch {
         listed.stream()
                 .filter(each -> !isMajorityEnough || each.name().equals(self))
                 .forEach(each -> candidates.put(each.name(), each));
-        greeting = new Greeting(self, null, List.copyOf(candidates.values()));
+        greeting = new DiscoveryResponse(self, null, List.copyOf(candidates.values()));
     }
 
     /** What this node answers to others. It must ask these candidates in its next round. */
-    public Greeting greeting() {
+    public DiscoveryResponse greeting() {
         return greeting;
     }
 
@@ -62,7 +62,7 @@ public final class ClusterSearch {
     }
 
     /** Whether a cluster may be founded without the addresses that are silent, because they are too few for another. */
-    public boolean canDoWithout(int silent, List<Greeting> answers) {
+    public boolean canDoWithout(int silent, List<DiscoveryResponse> answers) {
         Set<NodeName> present = new TreeSet<>(Set.of(self));
         answers.forEach(each -> present.add(each.node()));
         return present.size() >= foundersMin && isMajorityOf(present.size() + silent);
@@ -73,17 +73,17 @@ public final class ClusterSearch {
     }
 
     /** Takes the answers of one round. Returns the cluster, after which there must be no further round. */
-    public Optional<Roster> round(List<Greeting> answers) {
-        List<Greeting> members =
+    public Optional<Roster> round(List<DiscoveryResponse> answers) {
+        List<DiscoveryResponse> members =
                 answers.stream().filter(each -> each.clusterId() != null).toList();
-        if (members.stream().map(Greeting::clusterId).distinct().count() > 1) {
+        if (members.stream().map(DiscoveryResponse::clusterId).distinct().count() > 1) {
             return waiting(disagreement(members));
         }
         if (!members.isEmpty()) {
             return members.get(0).cluster();
         }
         answers.forEach(answer -> answer.members().forEach(each -> candidates.putIfAbsent(each.name(), each)));
-        greeting = new Greeting(self, null, List.copyOf(candidates.values()));
+        greeting = new DiscoveryResponse(self, null, List.copyOf(candidates.values()));
         Set<NodeName> missing = new TreeSet<>(candidates.keySet());
         missing.remove(self);
         // The candidates of an answer are among the own ones, so the same number means the same nodes.
@@ -102,8 +102,8 @@ public final class ClusterSearch {
                 : waiting(candidates.firstKey() + " is about to form the cluster");
     }
 
-    public static String disagreement(List<Greeting> members) {
-        return "the nodes " + members.stream().map(Greeting::node).toList()
+    public static String disagreement(List<DiscoveryResponse> members) {
+        return "the nodes " + members.stream().map(DiscoveryResponse::node).toList()
                 + " belong to different clusters. Reset those that are in the wrong one";
     }
 

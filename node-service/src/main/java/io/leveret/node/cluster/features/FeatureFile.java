@@ -1,7 +1,7 @@
 package io.leveret.node.cluster.features;
 
 import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.raft.MetadataFolder;
+import io.leveret.node.cluster.raft.MetadataDirectory;
 import io.leveret.node.runtime.AtomicFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +21,7 @@ public final class FeatureFile {
     /** @param data the data folder of a node */
     public FeatureFile(Path data) {
         this.data = data;
-        this.file = new AtomicFile(MetadataFolder.in(data).resolve("features"));
+        this.file = new AtomicFile(MetadataDirectory.in(data).resolve("features"));
     }
 
     /** The flags; none for a new folder. */

@@ -1,8 +1,8 @@
 package io.leveret.node.cluster.lease;
 
 import io.leveret.model.NodeName;
-import io.leveret.node.cluster.metadata.LogPoint;
-import io.leveret.node.cluster.peer.PeerAnswer;
+import io.leveret.node.cluster.metadata.LogPosition;
+import io.leveret.node.cluster.peer.PeerResponse;
 import io.leveret.node.cluster.peer.PeerServiceId;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -38,11 +38,11 @@ interface LeaseContext {
     boolean hasCaughtUp();
 
     /** The last log entry that changed this node's definitions. It is updated before the change becomes visible. */
-    LogPoint definitionsVersion();
+    LogPosition definitionsVersion();
 
     /** Completes when this node has applied the entry, and fails if it cannot reach a majority. */
-    CompletionStage<?> reach(LogPoint point);
+    CompletionStage<?> reach(LogPosition point);
 
     /** Sends a request over the link. The stage never fails, and completes on the protocol's executor. */
-    CompletionStage<PeerAnswer> send(NodeName peer, PeerServiceId service, ByteBuffer request, long timeoutNanos);
+    CompletionStage<PeerResponse> send(NodeName peer, PeerServiceId service, ByteBuffer request, long timeoutNanos);
 }

@@ -3,7 +3,7 @@ package io.leveret.node.cluster.lease;
 import io.leveret.model.NodeName;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
-import io.leveret.node.cluster.metadata.LogPoint;
+import io.leveret.node.cluster.metadata.LogPosition;
 import io.leveret.node.runtime.NodeClock;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -36,9 +36,9 @@ final class LeaseGrantor {
     private final Map<NodeName, Long> expiries = new ConcurrentHashMap<>();
 
     /** The response to a renewal. The holder must apply {@code version} before it uses the lease. */
-    record Grant(int votersHash, LogPoint version) {
+    record Grant(int votersHash, LogPosition version) {
         static Grant decode(ByteBuffer in) {
-            return new Grant(in.getInt(), LogPoint.read(in));
+            return new Grant(in.getInt(), LogPosition.read(in));
         }
 
         ByteBuffer encode() {
@@ -106,7 +106,7 @@ final class LeaseGrantor {
     }
 
     CompletionStage<ByteBuffer> onBarrierRequest(ByteBuffer request) {
-        return context.reach(LogPoint.read(request)).thenApply(applied -> {
+        return context.reach(LogPosition.read(request)).thenApply(applied -> {
             long now = clock.nanoTime();
             Map<NodeName, Long> remaining = new HashMap<>();
             expiries.forEach((holder, expiry) -> remaining.put(holder, Math.max(0, expiry - now)));

@@ -5,13 +5,13 @@ import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
-import io.leveret.node.cluster.metadata.LogPoint;
+import io.leveret.node.cluster.metadata.LogPosition;
 import io.leveret.node.cluster.metadata.TransientExchangeRestorer;
-import io.leveret.node.cluster.peer.PeerAnswer;
-import io.leveret.node.cluster.peer.PeerClass;
 import io.leveret.node.cluster.peer.PeerRequests;
+import io.leveret.node.cluster.peer.PeerResponse;
 import io.leveret.node.cluster.peer.PeerServiceId;
 import io.leveret.node.cluster.peer.PeerTransport;
+import io.leveret.node.cluster.peer.TrafficClass;
 import io.leveret.node.cluster.placement.Liveness;
 import io.leveret.node.cluster.raft.MetadataPropagation;
 import io.leveret.node.cluster.raft.RatisMetadataStore;
@@ -79,7 +79,7 @@ public final class LeaseService implements MetadataPropagation {
         leaseRequests = PeerRequests.register(
                 dependencies.transport(),
                 PeerServiceId.ROUTING_LEASE,
-                PeerClass.LIVE,
+                TrafficClass.LIVE,
                 executor,
                 grantor::onLeaseRequest);
         barrierRequests = PeerRequests.register(
@@ -125,7 +125,7 @@ public final class LeaseService implements MetadataPropagation {
     }
 
     @Override
-    public void announce(LogPoint entry) {
+    public void announce(LogPosition entry) {
         barrier.announce(entry);
     }
 
@@ -174,17 +174,17 @@ public final class LeaseService implements MetadataPropagation {
         }
 
         @Override
-        public LogPoint definitionsVersion() {
+        public LogPosition definitionsVersion() {
             return store.definitionsVersion();
         }
 
         @Override
-        public CompletionStage<?> reach(LogPoint point) {
+        public CompletionStage<?> reach(LogPosition point) {
             return store.reach(point);
         }
 
         @Override
-        public CompletionStage<PeerAnswer> send(
+        public CompletionStage<PeerResponse> send(
                 NodeName peer, PeerServiceId service, ByteBuffer request, long timeoutNanos) {
             PeerRequests requests = service == PeerServiceId.ROUTING_LEASE ? leaseRequests : barrierRequests;
             return requests.ask(peer, request, timeoutNanos);

@@ -5,8 +5,8 @@ import io.leveret.model.NodeName;
 import io.leveret.node.broker.definitions.DefinitionsUnavailableException;
 import io.leveret.node.cluster.lease.LeaseContext.PeerState;
 import io.leveret.node.cluster.lease.LeaseGrantor.Ack;
-import io.leveret.node.cluster.metadata.LogPoint;
-import io.leveret.node.cluster.peer.PeerAnswer;
+import io.leveret.node.cluster.metadata.LogPosition;
+import io.leveret.node.cluster.peer.PeerResponse;
 import io.leveret.node.cluster.peer.PeerServiceId;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
@@ -36,7 +36,7 @@ final class MetadataBarrier {
     private final long timeoutNanos;
 
     /** The last definitions version that has passed the barrier. */
-    private volatile @Nullable LogPoint propagated;
+    private volatile @Nullable LogPosition propagated;
 
     private @Nullable Round running;
     private List<CompletableFuture<@Nullable Void>> queued = new ArrayList<>();
@@ -52,7 +52,7 @@ final class MetadataBarrier {
 
     /** Fails with {@link DefinitionsUnavailableException} if a node may still route with older definitions after the timeout. */
     CompletionStage<@Nullable Void> whenPropagated() {
-        LogPoint version = context.definitionsVersion();
+        LogPosition version = context.definitionsVersion();
         if (version.equals(propagated)) {
             return CompletableFuture.completedFuture(null);
         }
@@ -70,7 +70,7 @@ final class MetadataBarrier {
     }
 
     /** Tells the live brokers that an entry is committed, which is faster than Raft's next heartbeat. Waits for nothing. */
-    void announce(LogPoint entry) {
+    void announce(LogPosition entry) {
         context.brokers().forEach((node, state) -> {
             if (state == PeerState.LIVE) {
                 context.send(node, PeerServiceId.METADATA_APPLIED, entry.bytes(), timeoutNanos);
@@ -103,11 +103,11 @@ final class MetadataBarrier {
     private record TimedAck(Ack ack, long receivedAt) {}
 
     private final class Round extends PeerPoll {
-        final LogPoint version;
+        final LogPosition version;
         final List<CompletableFuture<@Nullable Void>> callers;
         private final Map<NodeName, TimedAck> acks = new HashMap<>();
 
-        Round(LogPoint version, List<CompletableFuture<@Nullable Void>> callers) {
+        Round(LogPosition version, List<CompletableFuture<@Nullable Void>> callers) {
             super(executor);
             this.version = version;
             this.callers = callers;
@@ -123,14 +123,14 @@ final class MetadataBarrier {
         }
 
         @Override
-        CompletionStage<PeerAnswer> send(NodeName node) {
+        CompletionStage<PeerResponse> send(NodeName node) {
             if (!node.equals(context.localNode())) {
                 return context.send(node, PeerServiceId.METADATA_APPLIED, version.bytes(), timeoutNanos);
             }
-            CompletableFuture<PeerAnswer> local = new CompletableFuture<>();
+            CompletableFuture<PeerResponse> local = new CompletableFuture<>();
             grantor.onBarrierRequest(version.bytes())
-                    .whenComplete((ack, failure) -> executor.run(() ->
-                            local.complete(failure == null ? new PeerAnswer.Answered(ack) : new PeerAnswer.NotSent())));
+                    .whenComplete((ack, failure) -> executor.run(() -> local.complete(
+                            failure == null ? new PeerResponse.Success(ack) : new PeerResponse.NotSent())));
             return local;
         }
 

@@ -1,7 +1,7 @@
 package io.leveret.node.cluster.lease;
 
 import io.leveret.model.NodeName;
-import io.leveret.node.cluster.peer.PeerAnswer;
+import io.leveret.node.cluster.peer.PeerResponse;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.SerialExecutor;
 import java.nio.ByteBuffer;
@@ -32,7 +32,7 @@ abstract class PeerPoll {
     abstract Collection<NodeName> missing();
 
     /** Sends the request. The stage never fails, and completes on the executor. */
-    abstract CompletionStage<PeerAnswer> send(NodeName node);
+    abstract CompletionStage<PeerResponse> send(NodeName node);
 
     abstract void onResponse(NodeName node, ByteBuffer response);
 
@@ -63,9 +63,9 @@ abstract class PeerPoll {
         }
     }
 
-    private void onCompleted(NodeName node, PeerAnswer answer) {
+    private void onCompleted(NodeName node, PeerResponse answer) {
         inFlight.remove(node);
-        if (!result.isDone() && answer instanceof PeerAnswer.Answered response) {
+        if (!result.isDone() && answer instanceof PeerResponse.Success response) {
             onResponse(node, response.payload());
             checkDone();
         }

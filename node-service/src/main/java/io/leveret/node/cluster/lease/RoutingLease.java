@@ -5,7 +5,7 @@ import static io.leveret.node.cluster.lease.LeaseGrantor.LEASE_NANOS;
 import io.leveret.model.NodeName;
 import io.leveret.node.broker.definitions.DefinitionsUnavailableException;
 import io.leveret.node.cluster.lease.LeaseGrantor.Grant;
-import io.leveret.node.cluster.peer.PeerAnswer;
+import io.leveret.node.cluster.peer.PeerResponse;
 import io.leveret.node.cluster.peer.PeerServiceId;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.NodeClock;
@@ -97,7 +97,7 @@ final class RoutingLease {
         });
     }
 
-    private CompletionStage<PeerAnswer> request(NodeName voter, byte type) {
+    private CompletionStage<PeerResponse> request(NodeName voter, byte type) {
         return context.send(voter, PeerServiceId.ROUTING_LEASE, ByteBuffer.wrap(new byte[] {type}), LEASE_NANOS);
     }
 
@@ -189,7 +189,7 @@ final class RoutingLease {
         }
 
         @Override
-        CompletionStage<PeerAnswer> send(NodeName voter) {
+        CompletionStage<PeerResponse> send(NodeName voter) {
             return request(voter, LeaseGrantor.RENEW);
         }
 

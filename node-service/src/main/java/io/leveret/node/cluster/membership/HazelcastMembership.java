@@ -127,17 +127,17 @@ public final class HazelcastMembership implements Membership, Closeable {
                 end.complete(true);
             }
         });
-        Events events = new Events(engine.getCluster());
+        RefreshingListener events = new RefreshingListener(engine.getCluster());
         engine.getCluster().addMembershipListener(events);
         events.compare();
         end.join();
     }
 
     /** The events of Hazelcast. The kind of change does not matter. */
-    private final class Events implements com.hazelcast.cluster.MembershipListener {
+    private final class RefreshingListener implements com.hazelcast.cluster.MembershipListener {
         private final Cluster cluster;
 
-        Events(Cluster cluster) {
+        RefreshingListener(Cluster cluster) {
             this.cluster = cluster;
         }
 

@@ -50,7 +50,7 @@ public final class ClusterEdit {
     boolean isFormed;
     long index;
 
-    /** The command comes from a log of format 1, and has the effect that it had there: see {@link FormatOneRules}. */
+    /** The command comes from a log of format 1, and has the effect that it had there: see {@link V1MetadataRules}. */
     boolean isFormatOne;
 
     /** See {@link ClusterDelta#deletesOnPurpose}. */
@@ -175,12 +175,12 @@ public final class ClusterEdit {
 
     /** Applies a change of definitions, and removes the placements of the queues that it deletes. */
     Outcome define(DefinitionChange change) {
-        DefinitionChange.Applied applied = change.applyTo(definitions);
+        DefinitionChange.AppliedChange applied = change.applyTo(definitions);
         accept(applied);
         return applied.outcome();
     }
 
-    void accept(DefinitionChange.Applied applied) {
+    void accept(DefinitionChange.AppliedChange applied) {
         definitions = applied.image();
         DefinitionsDelta delta = applied.delta();
         definitionDeltas.add(delta);

@@ -247,7 +247,7 @@ public final class ClusterImage {
     /**
      * Applies a command, unless the image already contains this proposal. Then the outcome is that of the first time.
      */
-    public Applied apply(long entry, OpId op, ClusterCommand command) {
+    public Applied apply(long entry, ProposalId op, ClusterCommand command) {
         ClusterEdit edit = new ClusterEdit(this, entry);
         ClientResults client = results.get(op.node());
         boolean isKnown = client != null && client.storeId().equals(op.storeId());
@@ -272,7 +272,7 @@ public final class ClusterImage {
                 (next, outcome) -> next.results = next.results.plus(op.node(), remembered(proposer, op, outcome)));
     }
 
-    private static ClientResults remembered(ClientResults client, OpId op, Outcome outcome) {
+    private static ClientResults remembered(ClientResults client, ProposalId op, Outcome outcome) {
         TreePMap<Long, Outcome> byNumber = client.byNumber().plus(op.number(), outcome);
         long floor = Math.max(client.floor(), op.floor());
         while (byNumber.firstKey() < floor && byNumber.size() > 1) {

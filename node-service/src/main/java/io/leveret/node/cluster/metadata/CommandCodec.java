@@ -69,7 +69,7 @@ public final class CommandCodec {
     private CommandCodec() {}
 
     /** A command and the id of its proposal. */
-    public record Proposal(OpId op, ClusterCommand command) {}
+    public record Proposal(ProposalId op, ClusterCommand command) {}
 
     private record Layout<C>(
             int tag, BiConsumer<RecordWriter, C> write, Function<RecordReader, ? extends ClusterCommand> read) {}
@@ -77,9 +77,9 @@ public final class CommandCodec {
     public static byte[] encode(Proposal proposal) {
         RecordWriter out = new RecordWriter();
         out.putByte(VERSION);
-        OpId op = proposal.op();
+        ProposalId op = proposal.op();
         out.putText(op.node().value());
-        ImageBytes.writeUuid(out, op.storeId());
+        SnapshotCodec.writeUuid(out, op.storeId());
         out.putVar(op.boot());
         out.putVar(op.number());
         out.putVar(op.floor());
@@ -153,7 +153,7 @@ public final class CommandCodec {
             throw CodecException.unknown("a command of version", version);
         }
         try {
-            OpId op = new OpId(node(in), ImageBytes.uuid(in), in.getVar(), in.getVar(), in.getVar());
+            ProposalId op = new ProposalId(node(in), SnapshotCodec.uuid(in), in.getVar(), in.getVar(), in.getVar());
             Proposal proposal = new Proposal(op, command.apply(in));
             in.expectEnd();
             return proposal;
@@ -381,7 +381,7 @@ public final class CommandCodec {
     private static void writeUp(RecordWriter out, NodeUp command) {
         out.putText(command.node().value());
         out.putVar(command.boot());
-        ImageBytes.writeUuid(out, command.storeId());
+        SnapshotCodec.writeUuid(out, command.storeId());
         out.putFlag(command.role() == NodeRole.WITNESS);
         out.putList(command.damaged().stream().sorted().toList(), RecordWriter::putVar);
     }
@@ -390,7 +390,7 @@ public final class CommandCodec {
         return new NodeUp(
                 node(in),
                 in.getVar(),
-                ImageBytes.uuid(in),
+                SnapshotCodec.uuid(in),
                 NodeRole.ofFlag(in.getFlag()),
                 new LinkedHashSet<>(in.getList(RecordReader::getVar)));
     }

@@ -48,7 +48,7 @@ final class CommandRules {
     private static final int GENERATION_MAX = 0x7fff;
 
     private static final Map<Class<? extends ClusterCommand>, Rule<? extends ClusterCommand>> RULES = Map.ofEntries(
-            rule(OfFormatOne.class, (edit, c) -> FormatOneRules.apply(edit, c.command(), old -> apply(edit, old))),
+            rule(OfFormatOne.class, (edit, c) -> V1MetadataRules.apply(edit, c.command(), old -> apply(edit, old))),
             rule(Define.class, CommandRules::define),
             rule(Declare.class, CommandRules::declare),
             rule(Form.class, CommandRules::form),
@@ -117,7 +117,7 @@ final class CommandRules {
     }
 
     private static Outcome declare(ClusterEdit edit, Declare command) {
-        DefinitionChange.Applied applied = command.change().applyTo(edit.definitions);
+        DefinitionChange.AppliedChange applied = command.change().applyTo(edit.definitions);
         if (applied.outcome().kind() != Outcome.Kind.CREATED) {
             return applied.outcome();
         }

@@ -12,7 +12,7 @@ import io.leveret.node.broker.definitions.DefinitionsDelta;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.HeapEstimate;
 import io.leveret.node.broker.definitions.Outcome;
-import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.HeapBudget;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -96,9 +96,9 @@ public final class DefinitionLimits implements MetadataListener {
     }
 
     private @Nullable String heapFault(long more, DefinitionChange change, ClusterImage image) {
-        long most = HeapShare.DEFINITIONS.beside(clientBytes.getAsLong(), heapBytes);
+        long most = HeapBudget.DEFINITIONS.beside(clientBytes.getAsLong(), heapBytes);
         String part =
-                most < HeapShare.DEFINITIONS.of(heapBytes) ? "the heap that its clients leave" : "half of its heap";
+                most < HeapBudget.DEFINITIONS.of(heapBytes) ? "the heap that its clients leave" : "half of its heap";
         return used(image) + proposedBytes.get() + more > most && isNew(change, image.definitions())
                 ? "the queues, exchanges, bindings, users and vhosts on node " + self + " have reached their limit of "
                         + (most >> 20) + " MiB, " + part + ". Delete some, or raise -Xmx"
@@ -143,7 +143,7 @@ public final class DefinitionLimits implements MetadataListener {
     }
 
     private @Nullable String permissionsFault(DefinitionChange change, DefinitionsImage image, VhostName vhost) {
-        long most = HeapShare.SETTINGS.of(heapBytes) / PERMISSION_BYTES;
+        long most = HeapBudget.SETTINGS.of(heapBytes) / PERMISSION_BYTES;
         return image.permissions(vhost).size() + image.topicPermissions(vhost).size() >= most && isNew(change, image)
                 ? "the vhost has reached the limit of " + most + " permissions and topic permissions on node " + self
                         + ". Delete some, or raise -Xmx"
@@ -161,7 +161,7 @@ public final class DefinitionLimits implements MetadataListener {
             return "the limit of " + SETTINGS_MAX + " " + kind + " is reached. Delete some";
         }
         long own = bytes.applyAsLong(setting);
-        long bytesMax = HeapShare.SETTINGS.of(heapBytes);
+        long bytesMax = HeapBudget.SETTINGS.of(heapBytes);
         return own > USUAL_SETTING_BYTES && own + sum(others, bytes) > bytesMax && isChange(change, image)
                 ? "the " + kind + " would take more than " + (bytesMax >> 20) + " MiB, a sixteenth of the heap of node "
                         + self + ". Delete large ones, or raise -Xmx"

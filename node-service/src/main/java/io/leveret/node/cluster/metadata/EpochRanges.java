@@ -3,7 +3,7 @@ package io.leveret.node.cluster.metadata;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Outcome;
-import io.leveret.node.broker.definitions.Replication;
+import io.leveret.node.broker.definitions.VhostReplicationState;
 
 /**
  * Keeps the epochs of an active and a passive cluster apart, so that a message has one id in both. A vhost of a pair has an
@@ -42,7 +42,8 @@ public final class EpochRanges {
 
     /** The first epoch of a new queue. In a pair it is above all epochs of an earlier queue of that name. */
     static long first(ClusterEdit edit, VhostName vhost) {
-        Replication replication = edit.definitions.internal().replications().get(vhost);
+        VhostReplicationState replication =
+                edit.definitions.internal().replications().get(vhost);
         return edit.next(replication == null ? 0 : replication.epochBase() + edit.index);
     }
 

@@ -19,7 +19,7 @@ public record ForceBootReport(List<Line> lines) {
     private static final int VERSION = 1;
 
     /** What became of a queue. The file has the ordinals. */
-    public enum Fate {
+    public enum QueueOutcome {
         CONTINUED("goes on with all that the metadata knows as confirmed"),
         INCOMPLETE("goes on, and may lack messages that only another node has"),
         UNAVAILABLE("waits for a node that has it"),
@@ -31,7 +31,7 @@ public record ForceBootReport(List<Line> lines) {
 
         private final String words;
 
-        Fate(String words) {
+        QueueOutcome(String words) {
             this.words = words;
         }
     }
@@ -42,7 +42,7 @@ public record ForceBootReport(List<Line> lines) {
      * @param held the messages that this node had on its disk
      * @param cameBack those of them that it has given to the queue
      */
-    public record Line(MajorityReport.Copy queue, Fate fate, long held, long cameBack) {
+    public record Line(MajorityReport.ReplicaRef queue, QueueOutcome fate, long held, long cameBack) {
         /** No node knows which of its messages were delivered, so each that came back may have been. */
         public long mayComeTwice() {
             return cameBack;
@@ -50,7 +50,7 @@ public record ForceBootReport(List<Line> lines) {
 
         /** The messages that this node has set aside. */
         public long abandoned() {
-            return fate == Fate.ABANDONED ? held : 0;
+            return fate == QueueOutcome.ABANDONED ? held : 0;
         }
 
         @Override
@@ -62,7 +62,7 @@ public record ForceBootReport(List<Line> lines) {
 
     /** Whether some queue is not merged yet. */
     public boolean isOpen() {
-        return lines.stream().anyMatch(each -> each.fate() == Fate.MERGING);
+        return lines.stream().anyMatch(each -> each.fate() == QueueOutcome.MERGING);
     }
 
     /** The last report in a metadata folder. It has no lines if there was none. */
@@ -77,13 +77,13 @@ public record ForceBootReport(List<Line> lines) {
                     throw CodecException.unknown("version", version);
                 }
                 for (int left = in.getCount(); left > 0; left--) {
-                    MajorityReport.Copy queue =
-                            new MajorityReport.Copy(in.getShortText(), in.getShortText(), in.getVar(), in.getVar());
-                    lines.add(new Line(queue, in.getConstant(Fate.values()), in.getVar(), in.getVar()));
+                    MajorityReport.ReplicaRef queue = new MajorityReport.ReplicaRef(
+                            in.getShortText(), in.getShortText(), in.getVar(), in.getVar());
+                    lines.add(new Line(queue, in.getConstant(QueueOutcome.values()), in.getVar(), in.getVar()));
                 }
             }
         } catch (CodecException e) {
-            StoredFormat.refuseIfUnknown(folder.resolve(FILE), e);
+            FormatVersionCheck.refuseIfUnknown(folder.resolve(FILE), e);
             throw new IOException(folder.resolve(FILE) + " is corrupt. Delete it: it is only a report", e);
         }
         return new ForceBootReport(List.copyOf(lines));

@@ -23,16 +23,16 @@ public record MajorityReport(
         List<String> voters,
         @Nullable UUID storeId,
         long boot,
-        List<Copy> copies,
-        List<Copy> formerCopies) {
+        List<ReplicaRef> copies,
+        List<ReplicaRef> formerCopies) {
     /**
      * One replica. Two logs that went different ways may give one generation to different queues, so all parts count.
      *
      * @param replica its generation, which also names its stream in the journal
      */
-    public record Copy(String vhost, String name, long incarnation, long replica) {
+    public record ReplicaRef(String vhost, String name, long incarnation, long replica) {
         /** The replicas of a node. */
-        public static List<Copy> on(NodeName node, ClusterImage image) {
+        public static List<ReplicaRef> on(NodeName node, ClusterImage image) {
             return image.placements().values().stream()
                     .filter(each -> each.replica(node) != null)
                     .map(each -> of(each, node))
@@ -40,9 +40,9 @@ public record MajorityReport(
         }
 
         /** The replica of a queue on a node. Its generation is 0 if there is none. */
-        public static Copy of(QueuePlacement queue, NodeName node) {
+        public static ReplicaRef of(QueuePlacement queue, NodeName node) {
             Replica replica = queue.replica(node);
-            return new Copy(
+            return new ReplicaRef(
                     queue.queue().vhost().value(),
                     queue.queue().value(),
                     queue.incarnation(),

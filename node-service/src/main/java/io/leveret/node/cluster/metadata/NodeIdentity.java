@@ -77,11 +77,11 @@ public final class NodeIdentity {
             if (version != VERSION) {
                 throw CodecException.unknown("version", version);
             }
-            NodeIdentity identity = new NodeIdentity(file, ImageBytes.uuid(in), in.getVar());
+            NodeIdentity identity = new NodeIdentity(file, SnapshotCodec.uuid(in), in.getVar());
             in.expectEnd();
             return identity;
         } catch (CodecException e) {
-            StoredFormat.refuseIfUnknown(file, e);
+            FormatVersionCheck.refuseIfUnknown(file, e);
             throw new IOException("the identity file in this node's data directory is corrupt", e);
         }
     }
@@ -101,7 +101,7 @@ public final class NodeIdentity {
     public NodeIdentity raisedAbove(long recorded) throws IOException {
         RecordWriter out = new RecordWriter();
         out.putByte(VERSION);
-        ImageBytes.writeUuid(out, storeId);
+        SnapshotCodec.writeUuid(out, storeId);
         out.putVar(recorded + 1);
         file.write(out.sealed());
         return new NodeIdentity(file, storeId, recorded + 1);

@@ -2,9 +2,9 @@ package io.leveret.node.cluster.origin;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueDemand;
@@ -30,11 +30,11 @@ final class ClusterQueue implements QueueHandle {
     private final QueueRoute route;
     private final PublisherOrigins publishers;
     private final OriginSubscriptions subscriptions;
-    private final QueueQuestions questions;
+    private final LeaderQueryClient questions;
     private final LocalUsage usage;
     private final long deadlineNanos;
 
-    ClusterQueue(QueueRoute route, OriginContext context, RemoteQueueService service, QueueQuestions questions) {
+    ClusterQueue(QueueRoute route, OriginContext context, RemoteQueueService service, LeaderQueryClient questions) {
         this.route = route;
         this.publishers = new PublisherOrigins(route, context);
         this.usage = new LocalUsage(context.clock);
@@ -113,12 +113,12 @@ final class ClusterQueue implements QueueHandle {
     }
 
     @Override
-    public void settle(Publisher publisher, long number, RunSet ids) {
+    public void settle(Publisher publisher, long number, IdRangeSet ids) {
         publishers.settle(publisher, number, ids);
     }
 
     @Override
-    public void deadLettersSettled(Publisher publisher, MessageId floor, RunSet deadLetters) {
+    public void deadLettersSettled(Publisher publisher, MessageId floor, IdRangeSet deadLetters) {
         publishers.deadLettersSettled(publisher, floor, deadLetters);
     }
 
@@ -148,23 +148,23 @@ final class ClusterQueue implements QueueHandle {
 
     @Override
     public CompletionStage<QueueCounts> counts() {
-        return usage.track(() -> questions.ask(route, new QueueQuestion.Counts(), deadlineNanos));
+        return usage.track(() -> questions.ask(route, new LeaderQuery.Counts(), deadlineNanos));
     }
 
     @Override
     public CompletionStage<QueueDemand> demand(Runnable whenConsumersLeave) {
-        return questions.ask(route, new QueueQuestion.Demand(whenConsumersLeave), deadlineNanos);
+        return questions.ask(route, new LeaderQuery.Demand(whenConsumersLeave), deadlineNanos);
     }
 
     @Override
     public CompletionStage<Long> purge() {
-        return questions.ask(route, new QueueQuestion.Purge(), deadlineNanos);
+        return questions.ask(route, new LeaderQuery.Purge(), deadlineNanos);
     }
 
     @Override
     public CompletionStage<@Nullable QueueStatistics> statistics() {
         return questions
-                .ask(route, new QueueQuestion.Statistics(), STATISTICS_NANOS_MAX)
+                .ask(route, new LeaderQuery.Statistics(), STATISTICS_NANOS_MAX)
                 .handle((answer, failure) -> failure == null ? answer : null);
     }
 }

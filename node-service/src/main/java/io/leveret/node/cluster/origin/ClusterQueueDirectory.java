@@ -51,7 +51,7 @@ public final class ClusterQueueDirectory implements QueueDirectory {
 
     private final OriginContext context;
     private final RemoteQueueService service;
-    private final QueueQuestions questions;
+    private final LeaderQueryClient questions;
     private final ConcurrentHashMap<QueueName, ClusterQueue> queues = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Long, ClusterQueue> byIncarnation = new ConcurrentHashMap<>();
 
@@ -61,8 +61,8 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         this.context = new OriginContext(
                 store, dependencies.replicas(), transport, dependencies.clock(), dependencies.publishDeadlineNanos());
         this.service = new RemoteQueueService(context, this::toLocalOrigin);
-        this.questions = new QueueQuestions(context, dependencies.executor(), this::usage);
-        transport.listen(new Links());
+        this.questions = new LeaderQueryClient(context, dependencies.executor(), this::usage);
+        transport.listen(new LinkListener());
         transport.register(PeerServiceId.QUEUE_CLIENTS, service);
         transport.listen(service);
         dependencies.replicas().answerThrough(this::toOrigin);
@@ -84,7 +84,7 @@ public final class ClusterQueueDirectory implements QueueDirectory {
     }
 
     /** Connects the queues that a node leads again when the link to the node comes up or ends. */
-    private final class Links implements PeerListener {
+    private final class LinkListener implements PeerListener {
         @Override
         public void linkUp(PeerLink link) {
             byIncarnation.values().forEach(each -> each.linkChanged(link.peer()));
@@ -110,7 +110,7 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         // The leader may apply the metadata later than this thread, and a get would overtake a publish that waits for
         // it.
         return questions
-                .ask(queue.route(), new QueueQuestion.Counts(), READY_NANOS_MAX)
+                .ask(queue.route(), new LeaderQuery.Counts(), READY_NANOS_MAX)
                 .handle((counts, failure) -> null);
     }
 

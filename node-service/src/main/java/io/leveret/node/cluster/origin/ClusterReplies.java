@@ -7,14 +7,14 @@ import io.leveret.node.broker.vhost.LocalReplies;
 import io.leveret.node.broker.vhost.ReplyAddress;
 import io.leveret.node.broker.vhost.ReplyConsumer;
 import io.leveret.node.broker.vhost.ReplyRoutes;
-import io.leveret.node.cluster.peer.PeerAnswer;
-import io.leveret.node.cluster.peer.PeerClass;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.peer.PeerListener;
 import io.leveret.node.cluster.peer.PeerRequests;
+import io.leveret.node.cluster.peer.PeerResponse;
 import io.leveret.node.cluster.peer.PeerService;
 import io.leveret.node.cluster.peer.PeerServiceId;
 import io.leveret.node.cluster.peer.PeerTransport;
+import io.leveret.node.cluster.peer.TrafficClass;
 import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.SerialExecutor;
 import java.nio.ByteBuffer;
@@ -45,7 +45,7 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
     private final ClusterQueueDirectory directory;
     private final PeerTransport transport;
     private final PeerRequests questions;
-    private final ConcurrentMap<Route, ArrayDeque<Waiting>> waiting = new ConcurrentHashMap<>();
+    private final ConcurrentMap<Route, ArrayDeque<PendingReply>> waiting = new ConcurrentHashMap<>();
 
     /**
      * Makes the object and registers it with the transport.
@@ -75,7 +75,7 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
     /** One executor's way through one link. Only this executor uses the queue of waiting answers. */
     private record Route(PeerLink link, SerialExecutor from) {}
 
-    private record Waiting(Publisher publisher, long number, ReplyAddress to, Message message) {}
+    private record PendingReply(Publisher publisher, long number, ReplyAddress to, Message message) {}
 
     @Override
     public ReplyAddress open(ReplyConsumer consumer) {
@@ -104,8 +104,8 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
             return;
         }
         Route route = new Route(link, publisher.executor());
-        Waiting reply = new Waiting(publisher, number, to, message);
-        if (link.isWritable(PeerClass.CLIENT) && !waiting.containsKey(route)) {
+        PendingReply reply = new PendingReply(publisher, number, to, message);
+        if (link.isWritable(TrafficClass.CLIENT) && !waiting.containsKey(route)) {
             send(route, reply);
         } else {
             waiting.computeIfAbsent(route, key -> new ArrayDeque<>()).add(reply);
@@ -114,12 +114,12 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
         }
     }
 
-    private static void send(Route route, Waiting reply) {
+    private static void send(Route route, PendingReply reply) {
         Message message = reply.message();
         route.link()
                 .outbox(route.from())
                 .send(
-                        PeerClass.CLIENT,
+                        TrafficClass.CLIENT,
                         PeerServiceId.REPLIES,
                         RemoteFrame.replyHead(reply.to(), message),
                         ByteBuffer.wrap(message.header()),
@@ -129,15 +129,15 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
 
     /** Sends what the link has credit for. On the route's executor. */
     private void drain(Route route) {
-        ArrayDeque<Waiting> queue = waiting.get(route);
+        ArrayDeque<PendingReply> queue = waiting.get(route);
         if (queue == null) {
             return;
         }
         while (!queue.isEmpty()) {
             if (!route.link().isOpen()) {
-                Waiting dropped = queue.remove();
+                PendingReply dropped = queue.remove();
                 dropped.publisher().answered(dropped.number(), true);
-            } else if (route.link().isWritable(PeerClass.CLIENT)) {
+            } else if (route.link().isWritable(TrafficClass.CLIENT)) {
                 send(route, queue.remove());
             } else {
                 return;
@@ -153,8 +153,8 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
     }
 
     @Override
-    public void writable(PeerLink link, PeerClass trafficClass) {
-        if (trafficClass == PeerClass.CLIENT) {
+    public void writable(PeerLink link, TrafficClass trafficClass) {
+        if (trafficClass == TrafficClass.CLIENT) {
             drainAll(link);
         }
     }
@@ -170,7 +170,7 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
     }
 
     @Override
-    public void received(PeerLink link, PeerClass trafficClass, ByteBuffer in) {
+    public void received(PeerLink link, TrafficClass trafficClass, ByteBuffer in) {
         int bytes = in.remaining();
         ReplyConsumer consumer = local.find(RemoteFrame.replyAddress(directory.selfNumber(), in));
         if (consumer == null) {
@@ -194,7 +194,7 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
                 ? CompletableFuture.completedFuture(false)
                 : questions
                         .ask(node, RemoteFrame.replyQuestion(address), QUESTION_NANOS_MAX)
-                        .thenApply(answer -> answer instanceof PeerAnswer.Answered answered
+                        .thenApply(answer -> answer instanceof PeerResponse.Success answered
                                 && answered.payload().get() == 1);
     }
 

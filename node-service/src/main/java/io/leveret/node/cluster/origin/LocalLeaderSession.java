@@ -1,11 +1,11 @@
 package io.leveret.node.cluster.origin;
 
 import io.leveret.node.broker.message.Message;
-import io.leveret.node.broker.queue.LeaderSubscription;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.broker.queue.SubscriptionRefusedException;
+import io.leveret.node.broker.queue.core.LeaderSubscription;
 import io.leveret.node.cluster.replication.Leadership;
 import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.runtime.SerialExecutor;

@@ -1,6 +1,6 @@
 package io.leveret.node.cluster.origin;
 
-import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.HeapBudget;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -18,7 +18,7 @@ final class OriginCache {
     static final int ADMISSION_INTERVAL = 16;
 
     private final Set<Entry> entries = new LinkedHashSet<>();
-    private volatile LongSupplier maxBytes = HeapShare.PUBLISHER_STATE::bytes;
+    private volatile LongSupplier maxBytes = HeapBudget.PUBLISHER_STATE::bytes;
     private long totalBytes;
     private long misses;
 

@@ -1,14 +1,14 @@
 package io.leveret.node.cluster.origin;
 
+import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.Message;
-import io.leveret.node.broker.message.RunSetBuilder;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscriber.CancelReason;
 import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.broker.queue.SubscriptionRefusedException;
-import io.leveret.node.broker.queue.UnsettledDeliveries;
+import io.leveret.node.broker.queue.core.UnsettledDeliveries;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -51,7 +51,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         ENDED
     }
 
-    private record Get(long request, CompletableFuture<Long> answer) {}
+    private record QueuedGet(long request, CompletableFuture<Long> answer) {}
 
     private final QueueRoute queue;
     private final Owner owner;
@@ -60,7 +60,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     private final long serial;
     private final boolean isToldOfNewLeader;
     private final CompletableFuture<Subscription> opened = new CompletableFuture<>();
-    private final ArrayDeque<Get> gets = new ArrayDeque<>();
+    private final ArrayDeque<QueuedGet> gets = new ArrayDeque<>();
     private State state = State.WAITING;
     private @Nullable LeaderSession session;
     private long sessionEpoch;
@@ -180,7 +180,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     /** The queue has no leader, and will have none in time: fails what waits for one. */
     void unavailable(QueueUnavailableException why) {
         if (state == State.WAITING) {
-            for (Get each = gets.poll(); each != null; each = gets.poll()) {
+            for (QueuedGet each = gets.poll(); each != null; each = gets.poll()) {
                 each.answer().completeExceptionally(why);
             }
             if (!opened.isDone()) {
@@ -225,7 +225,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
             last.close();
         }
         owner.forget(this);
-        for (Get each = gets.poll(); each != null; each = gets.poll()) {
+        for (QueuedGet each = gets.poll(); each != null; each = gets.poll()) {
             each.answer().completeExceptionally(queue.unavailable());
         }
     }
@@ -338,7 +338,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     }
 
     @Override
-    public int identified(long from, long to, RunSetBuilder into) {
+    public int identified(long from, long to, IdRangeSetBuilder into) {
         return ids == null ? 0 : ids.ids(from, to, into);
     }
 
@@ -362,7 +362,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         if (from != session) {
             return;
         }
-        Get asked = gets.peek();
+        QueuedGet asked = gets.peek();
         if (asked != null && asked.request() == request) {
             gets.remove();
             asked.answer().complete(remaining);
@@ -375,7 +375,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
             answer.completeExceptionally(queue.unavailable());
             return true;
         }
-        Get asked = new Get(++requests, answer);
+        QueuedGet asked = new QueuedGet(++requests, answer);
         gets.add(asked);
         if (state == State.OPEN && session != null) {
             session.get(asked.request());

@@ -93,7 +93,7 @@ final class OriginSubscriptions implements OriginSubscription.Owner {
     }
 
     private void connect(OriginSubscription subscription) {
-        QueueLead lead = queue.lead();
+        LeaderAndEpoch lead = queue.lead();
         if (queue.isDeleted()) {
             subscription.queueDeleted();
         } else if (subscription.isEnded()) {

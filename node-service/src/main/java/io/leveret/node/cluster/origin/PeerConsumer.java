@@ -1,15 +1,15 @@
 package io.leveret.node.cluster.origin;
 
 import io.leveret.node.broker.message.Message;
-import io.leveret.node.broker.queue.LeaderSubscription;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.broker.queue.SubscriptionRefusedException;
-import io.leveret.node.cluster.peer.PeerClass;
+import io.leveret.node.broker.queue.core.LeaderSubscription;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.peer.PeerOutbox;
 import io.leveret.node.cluster.peer.PeerServiceId;
+import io.leveret.node.cluster.peer.TrafficClass;
 import io.leveret.node.cluster.replication.Leadership;
 import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.runtime.SerialExecutor;
@@ -50,7 +50,7 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
             PeerLink link,
             LinkScheduler scheduler,
             long session,
-            RemoteFrame.Asked asked) {
+            RemoteFrame.SubscribeRequest asked) {
         this.replica = replica;
         this.epoch = epoch;
         this.link = link;
@@ -203,7 +203,7 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
     }
 
     private void send(ByteBuffer frame) {
-        outbox.send(PeerClass.CLIENT, PeerServiceId.QUEUE_CLIENTS, frame);
+        outbox.send(TrafficClass.CLIENT, PeerServiceId.QUEUE_CLIENTS, frame);
     }
 
     @Override
@@ -217,7 +217,7 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
      */
     @Override
     public boolean isWritable() {
-        if (!isWaitingForLink && !(mayOverdraw && scheduler.hasOverdraft()) && !link.isWritable(PeerClass.CLIENT)) {
+        if (!isWaitingForLink && !(mayOverdraw && scheduler.hasOverdraft()) && !link.isWritable(TrafficClass.CLIENT)) {
             awaitLink(isSparse());
         }
         return !isWaitingForLink;
@@ -235,13 +235,13 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
 
     @Override
     public void deliver(long number, Message message, boolean isRedelivered) {
-        if (mayOverdraw && !link.isWritable(PeerClass.CLIENT)) {
+        if (mayOverdraw && !link.isWritable(TrafficClass.CLIENT)) {
             scheduler.useOverdraft();
         }
         mayOverdraw = false;
         sentBytes += message.memoryBytes();
         outbox.send(
-                PeerClass.CLIENT,
+                TrafficClass.CLIENT,
                 PeerServiceId.QUEUE_CLIENTS,
                 RemoteFrame.deliverHead(session, number, message, isRedelivered),
                 ByteBuffer.wrap(message.header()),

@@ -1,14 +1,14 @@
 package io.leveret.node.cluster.origin;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.queue.DeadLetterSource;
 import io.leveret.node.broker.queue.Publisher;
-import io.leveret.node.cluster.peer.PeerClass;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.peer.PeerOutbox;
 import io.leveret.node.cluster.peer.PeerServiceId;
+import io.leveret.node.cluster.peer.TrafficClass;
 import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.cluster.replication.core.ChannelKey;
 import io.leveret.node.cluster.replication.core.OriginCore;
@@ -110,7 +110,7 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
         core.publish(number, message, isResent, nowNanos);
     }
 
-    void settle(long number, RunSet ids) {
+    void settle(long number, IdRangeSet ids) {
         prepareToSend();
         core.settle(number, ids, nowNanos);
     }
@@ -197,7 +197,7 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
 
     void received(OriginMessage.ToOrigin message) {
         core.received(message);
-        if (message instanceof OriginMessage.Answered) {
+        if (message instanceof OriginMessage.PublishResult) {
             hasResponseSinceTick = true;
             if (isEvicted && !isClosed && core.unanswered() == 0) {
                 // Not now, because a local leader may be responding from within a call of the core.
@@ -217,7 +217,7 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
         core.retry();
     }
 
-    void deadLettersSettled(MessageId floor, RunSet deadLetters) {
+    void deadLettersSettled(MessageId floor, IdRangeSet deadLetters) {
         core.deadLettersSettled(floor, deadLetters);
     }
 
@@ -260,12 +260,18 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
                 ByteBuffer header = ByteBuffer.wrap(publish.message().header());
                 byte[] body = publish.message().body();
                 if (context.replicas.mayShareBody(publish.message())) {
-                    way.sendShared(PeerClass.CLIENT, PeerServiceId.QUEUE_CLIENTS, body, frame, head, header);
+                    way.sendShared(TrafficClass.CLIENT, PeerServiceId.QUEUE_CLIENTS, body, frame, head, header);
                 } else {
-                    way.send(PeerClass.CLIENT, PeerServiceId.QUEUE_CLIENTS, frame, head, header, ByteBuffer.wrap(body));
+                    way.send(
+                            TrafficClass.CLIENT,
+                            PeerServiceId.QUEUE_CLIENTS,
+                            frame,
+                            head,
+                            header,
+                            ByteBuffer.wrap(body));
                 }
             } else {
-                way.send(PeerClass.CLIENT, PeerServiceId.QUEUE_CLIENTS, frame, head);
+                way.send(TrafficClass.CLIENT, PeerServiceId.QUEUE_CLIENTS, frame, head);
             }
         }
     }

@@ -1,8 +1,8 @@
 package io.leveret.node.cluster.origin;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.replication.LocalReplica;
@@ -48,7 +48,7 @@ final class PublisherOrigins implements PublisherOrigin.Owner {
         origin(publisher).publish(number, message, true);
     }
 
-    void settle(Publisher publisher, long number, RunSet ids) {
+    void settle(Publisher publisher, long number, IdRangeSet ids) {
         PublisherOrigin origin = origin(publisher);
         if (queue.lead().isLost()) {
             publisher.answered(number, false);
@@ -57,7 +57,7 @@ final class PublisherOrigins implements PublisherOrigin.Owner {
         }
     }
 
-    void deadLettersSettled(Publisher publisher, MessageId floor, RunSet deadLetters) {
+    void deadLettersSettled(Publisher publisher, MessageId floor, IdRangeSet deadLetters) {
         PublisherOrigin origin = byPublisher.get(publisher);
         if (origin != null) {
             origin.deadLettersSettled(floor, deadLetters);
@@ -120,7 +120,7 @@ final class PublisherOrigins implements PublisherOrigin.Owner {
     }
 
     private void connect(PublisherOrigin origin) {
-        QueueLead lead = queue.lead();
+        LeaderAndEpoch lead = queue.lead();
         if (queue.isDeleted()) {
             origin.queueDeleted();
         } else if (lead.isLost()) {
@@ -154,7 +154,7 @@ final class PublisherOrigins implements PublisherOrigin.Owner {
 
     /** A leader answers a channel of this node. @param from the calling executor */
     void received(SerialExecutor from, OriginMessage.ToOrigin message) {
-        if (isSilent && message instanceof OriginMessage.Answered) {
+        if (isSilent && message instanceof OriginMessage.PublishResult) {
             isSilent = false;
         }
         PublisherOrigin origin = byChannel.get(message.channel().channel());

@@ -13,7 +13,7 @@ final class QueueRoute {
     private final QueueName name;
     private final long incarnation;
     private final boolean isDurable;
-    private volatile QueueLead lead;
+    private volatile LeaderAndEpoch lead;
     /** The last known leader, or else the first replica: errors name it. */
     private volatile NodeName home;
 
@@ -24,7 +24,7 @@ final class QueueRoute {
         this.incarnation = placement.incarnation();
         this.isDurable = isDurable;
         this.home = homeOf(placement, self);
-        this.lead = QueueLead.of(placement);
+        this.lead = LeaderAndEpoch.of(placement);
     }
 
     private static NodeName homeOf(QueuePlacement placement, NodeName otherwise) {
@@ -44,7 +44,7 @@ final class QueueRoute {
         return incarnation;
     }
 
-    QueueLead lead() {
+    LeaderAndEpoch lead() {
         return lead;
     }
 
@@ -54,8 +54,8 @@ final class QueueRoute {
 
     /** Takes a newer placement. @return whether origins must connect again */
     boolean update(QueuePlacement placement) {
-        QueueLead before = lead;
-        QueueLead now = QueueLead.of(placement);
+        LeaderAndEpoch before = lead;
+        LeaderAndEpoch now = LeaderAndEpoch.of(placement);
         if (now.version() < before.version()) {
             return false;
         }

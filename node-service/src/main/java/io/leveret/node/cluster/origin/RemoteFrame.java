@@ -125,9 +125,9 @@ final class RemoteFrame {
      *
      * @param wantsIds whether the subscriber asks for the message ids of its deliveries
      */
-    record Asked(SubscriptionOptions options, boolean wantsIds) {}
+    record SubscribeRequest(SubscriptionOptions options, boolean wantsIds) {}
 
-    static Asked asked(ByteBuffer in) {
+    static SubscribeRequest asked(ByteBuffer in) {
         int flags = in.get();
         int prefetch = in.getInt();
         int priority = in.getInt();
@@ -136,7 +136,7 @@ final class RemoteFrame {
         Map<String, Object> arguments = priority == 0 ? Map.of() : Map.of("x-priority", priority);
         SubscriptionOptions options = new SubscriptionOptions(
                 id, tag, (flags & 1) != 0, (flags & 2) != 0, prefetch, (flags & 4) != 0, arguments);
-        return new Asked(options, (flags & WANTS_IDS) != 0);
+        return new SubscribeRequest(options, (flags & WANTS_IDS) != 0);
     }
 
     static ByteBuffer identified(long session, long number, long epoch, long index) {
@@ -185,17 +185,17 @@ final class RemoteFrame {
     }
 
     /** A message and its flag: redelivered, or sent again. */
-    record Carried(Message message, boolean isFlagged) {}
+    record DecodedMessage(Message message, boolean isFlagged) {}
 
     /** Reads the message that makes up the rest of a frame. */
-    static Carried message(ByteBuffer in) {
+    static DecodedMessage message(ByteBuffer in) {
         int flags = in.get();
         String exchange = text(in);
         String routingKey = text(in);
         byte[] header = bytes(in, in.getInt());
         byte[] body = bytes(in, in.remaining());
         Message message = new Message(exchange, routingKey, header, body, (flags & IS_PERSISTENT) != 0);
-        return new Carried(message, (flags & IS_FLAGGED) != 0);
+        return new DecodedMessage(message, (flags & IS_FLAGGED) != 0);
     }
 
     static ByteBuffer start(byte type, long session, int restBytes) {

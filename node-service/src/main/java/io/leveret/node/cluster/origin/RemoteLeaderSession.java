@@ -1,10 +1,10 @@
 package io.leveret.node.cluster.origin;
 
 import io.leveret.node.broker.queue.Subscription.Settlement;
-import io.leveret.node.cluster.peer.PeerClass;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.peer.PeerOutbox;
 import io.leveret.node.cluster.peer.PeerServiceId;
+import io.leveret.node.cluster.peer.TrafficClass;
 import io.leveret.node.runtime.SerialExecutor;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
@@ -60,7 +60,7 @@ final class RemoteLeaderSession implements LeaderSession {
     }
 
     private void send(ByteBuffer frame) {
-        outbox.send(PeerClass.CLIENT, PeerServiceId.QUEUE_CLIENTS, frame);
+        outbox.send(TrafficClass.CLIENT, PeerServiceId.QUEUE_CLIENTS, frame);
     }
 
     @Override

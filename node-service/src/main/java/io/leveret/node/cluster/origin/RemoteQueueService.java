@@ -1,13 +1,13 @@
 package io.leveret.node.cluster.origin;
 
 import io.leveret.model.NodeName;
-import io.leveret.node.broker.queue.DeliveryMemory;
 import io.leveret.node.broker.queue.Subscriber.CancelReason;
-import io.leveret.node.cluster.peer.PeerClass;
+import io.leveret.node.broker.queue.core.DeliveryMemory;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.peer.PeerListener;
 import io.leveret.node.cluster.peer.PeerService;
 import io.leveret.node.cluster.peer.PeerServiceId;
+import io.leveret.node.cluster.peer.TrafficClass;
 import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.cluster.replication.OriginSink;
 import io.leveret.node.cluster.replication.core.OriginMessage;
@@ -30,7 +30,7 @@ final class RemoteQueueService implements PeerService, PeerListener {
 
     private final OriginContext context;
     private final OriginSink localOrigins;
-    private final RemotePublishes publishes = new RemotePublishes();
+    private final RemotePublishDispatcher publishes = new RemotePublishDispatcher();
     private final AtomicLong sessionNumbers = new AtomicLong();
     /** The sessions of this node's subscriptions with leaders on other nodes. */
     private final ConcurrentHashMap<Long, RemoteLeaderSession> sessions = new ConcurrentHashMap<>();
@@ -69,7 +69,7 @@ final class RemoteQueueService implements PeerService, PeerListener {
     }
 
     @Override
-    public void received(PeerLink link, PeerClass trafficClass, ByteBuffer in) {
+    public void received(PeerLink link, TrafficClass trafficClass, ByteBuffer in) {
         int bytes = in.remaining();
         byte type = in.get();
         long session = in.getLong();
@@ -83,7 +83,7 @@ final class RemoteQueueService implements PeerService, PeerListener {
                 if (OriginMessageCodec.decode(in) instanceof OriginMessage.ToOrigin message) {
                     localOrigins.toOrigin(session, link.executor(), message);
                 }
-                link.release(PeerClass.CLIENT, bytes);
+                link.release(TrafficClass.CLIENT, bytes);
             }
             case RemoteFrame.SUBSCRIBE -> subscribe(link, bytes, session, in);
             default -> {
@@ -103,7 +103,7 @@ final class RemoteQueueService implements PeerService, PeerListener {
     }
 
     @Override
-    public void onSharedFrame(PeerLink link, PeerClass trafficClass, ByteBuffer in, byte[] body, int bytes) {
+    public void onSharedFrame(PeerLink link, TrafficClass trafficClass, ByteBuffer in, byte[] body, int bytes) {
         byte type = in.get();
         long incarnation = in.getLong();
         if (type != RemoteFrame.TO_LEADER
@@ -117,7 +117,7 @@ final class RemoteQueueService implements PeerService, PeerListener {
         ConsumerKey key = new ConsumerKey(link.number(), session);
         PeerConsumer consumer = type == RemoteFrame.CLOSE ? consumers.remove(key) : consumers.get(key);
         if (consumer == null) {
-            link.release(PeerClass.CLIENT, bytes);
+            link.release(TrafficClass.CLIENT, bytes);
         } else {
             handOver(link, bytes, consumer.executor(), consumer.received(type, in));
         }
@@ -132,7 +132,7 @@ final class RemoteQueueService implements PeerService, PeerListener {
                     incarnation,
                     link.executor(),
                     new OriginMessage.NotLeader(message.channel(), message.epoch(), message.session()));
-            link.release(PeerClass.CLIENT, bytes);
+            link.release(TrafficClass.CLIENT, bytes);
         } else {
             publishes.dispatch(link, bytes, replica, message);
         }
@@ -147,7 +147,7 @@ final class RemoteQueueService implements PeerService, PeerListener {
         if (link != null) {
             link.outbox(from)
                     .send(
-                            PeerClass.CLIENT,
+                            TrafficClass.CLIENT,
                             PeerServiceId.QUEUE_CLIENTS,
                             RemoteFrame.plain(RemoteFrame.TO_ORIGIN, incarnation),
                             OriginMessageCodec.encodeHead(message));
@@ -157,20 +157,20 @@ final class RemoteQueueService implements PeerService, PeerListener {
     private void subscribe(PeerLink link, int bytes, long session, ByteBuffer in) {
         long incarnation = in.getLong();
         long epoch = in.getLong();
-        RemoteFrame.Asked asked = RemoteFrame.asked(in);
+        RemoteFrame.SubscribeRequest asked = RemoteFrame.asked(in);
         LocalReplica replica = context.replicas.replica(incarnation);
         if (replica == null) {
             link.outbox(link.executor())
                     .send(
-                            PeerClass.CLIENT,
+                            TrafficClass.CLIENT,
                             PeerServiceId.QUEUE_CLIENTS,
                             RemoteFrame.plain(RemoteFrame.NOT_LEADER, session));
-            link.release(PeerClass.CLIENT, bytes);
+            link.release(TrafficClass.CLIENT, bytes);
             return;
         }
         ConsumerKey key = new ConsumerKey(link.number(), session);
         LinkScheduler scheduler = schedulers.computeIfAbsent(
-                link.number(), number -> new LinkScheduler(() -> link.isWritable(PeerClass.CLIENT)));
+                link.number(), number -> new LinkScheduler(() -> link.isWritable(TrafficClass.CLIENT)));
         PeerConsumer consumer = new PeerConsumer(replica, epoch, link, scheduler, session, asked);
         consumers.put(key, consumer);
         handOver(link, bytes, replica.executor(), () -> {
@@ -190,9 +190,9 @@ final class RemoteQueueService implements PeerService, PeerListener {
             DeliveryMemory memory = context.replicas.deliveryMemory();
             if (memory.isBacklogFull()) {
                 memory.whenBacklogHasCapacity(
-                        () -> link.executor().execute(() -> link.release(PeerClass.CLIENT, bytes)));
+                        () -> link.executor().execute(() -> link.release(TrafficClass.CLIENT, bytes)));
             } else {
-                link.release(PeerClass.CLIENT, bytes);
+                link.release(TrafficClass.CLIENT, bytes);
             }
         });
     }
@@ -208,12 +208,12 @@ final class RemoteQueueService implements PeerService, PeerListener {
     /** Runs the task on an executor, then gives the credit for its frame back. @param to null: there is no receiver */
     private static void handOver(PeerLink link, int bytes, @Nullable SerialExecutor to, Runnable task) {
         if (to == null) {
-            link.release(PeerClass.CLIENT, bytes);
+            link.release(TrafficClass.CLIENT, bytes);
             return;
         }
         run(link, to, () -> {
             to.run(task);
-            link.release(PeerClass.CLIENT, bytes);
+            link.release(TrafficClass.CLIENT, bytes);
         });
     }
 
@@ -238,7 +238,7 @@ final class RemoteQueueService implements PeerService, PeerListener {
                 return () -> listener.notLeader(session);
             case RemoteFrame.DELIVER:
                 long number = in.getLong();
-                RemoteFrame.Carried carried = RemoteFrame.message(in);
+                RemoteFrame.DecodedMessage carried = RemoteFrame.message(in);
                 return () -> listener.delivered(session, number, carried.message(), carried.isFlagged());
             case RemoteFrame.IDENTIFIED:
                 long delivery = in.getLong();
@@ -275,9 +275,9 @@ final class RemoteQueueService implements PeerService, PeerListener {
     }
 
     @Override
-    public void writable(PeerLink link, PeerClass trafficClass) {
+    public void writable(PeerLink link, TrafficClass trafficClass) {
         LinkScheduler scheduler = schedulers.get(link.number());
-        if (trafficClass == PeerClass.CLIENT && scheduler != null) {
+        if (trafficClass == TrafficClass.CLIENT && scheduler != null) {
             scheduler.resumeNext();
         }
     }

@@ -8,8 +8,8 @@ import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.node.cluster.metadata.MetadataStore;
-import io.leveret.node.cluster.peer.PeerAnswer;
 import io.leveret.node.cluster.peer.PeerRequests;
+import io.leveret.node.cluster.peer.PeerResponse;
 import io.leveret.node.cluster.replication.UsageSource;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * queries is in flight, however many queues expire while a node is silent.
  */
 final class UsageQueries implements UsageSource, MajorityListener {
-    /** The kind of the request, among those of {@link QueueQuestion}. */
+    /** The kind of the request, among those of {@link LeaderQuery}. */
     static final byte KIND = 5;
 
     private static final int MAX_QUEUES = 4096;
@@ -141,7 +141,7 @@ final class UsageQueries implements UsageSource, MajorityListener {
             for (int i = 0; i < idle.length; i++) {
                 idle[i] = Math.min(
                         idle[i],
-                        response instanceof PeerAnswer.Answered answered
+                        response instanceof PeerResponse.Success answered
                                 ? answered.payload().getLong()
                                 : UNKNOWN);
             }
@@ -164,8 +164,8 @@ final class UsageQueries implements UsageSource, MajorityListener {
 
     /** Every release refuses a question about incarnation 0. */
     private CompletionStage<Boolean> ping(NodeName node) {
-        return requests.ask(node, new QueueQuestion.Statistics().request(0, 0), TIMEOUT_NANOS)
-                .thenApply(PeerAnswer.Refused.class::isInstance);
+        return requests.ask(node, new LeaderQuery.Statistics().request(0, 0), TIMEOUT_NANOS)
+                .thenApply(PeerResponse.Refused.class::isInstance);
     }
 
     private void finishRound(List<Query> round, long[] idle, boolean isValid) {

@@ -8,23 +8,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The frames of a link that wait for the peer's credit: one queue for each class of traffic, served in the order of
- * {@link PeerClass}. Owned by the link's executor, except {@link #charge} and {@link #isFull}. Bound: {@link #isOver}.
+ * {@link TrafficClass}. Owned by the link's executor, except {@link #charge} and {@link #isFull}. Bound: {@link #isOver}.
  */
 final class CreditQueues {
-    private static final PeerClass[] CLASSES = PeerClass.values();
+    private static final TrafficClass[] CLASSES = TrafficClass.values();
     /** The set of all classes, as {@link #full} returns it. */
-    static final int ALL = (1 << PeerClass.COUNT) - 1;
+    static final int ALL = (1 << TrafficClass.COUNT) - 1;
 
     /** A leader may get a message of the maximum size from each of three nodes, and smaller ones beside them. */
     private static final int LARGEST_AT_ONCE = 4;
 
     @SuppressWarnings({"unchecked", "rawtypes"}) // Java has no generic arrays
-    private final ArrayDeque<Segment>[] waiting = new ArrayDeque[PeerClass.COUNT];
+    private final ArrayDeque<Segment>[] waiting = new ArrayDeque[TrafficClass.COUNT];
 
-    private final long[] underWay = new long[PeerClass.COUNT];
+    private final long[] underWay = new long[TrafficClass.COUNT];
 
     /** Payload bytes from the moment they enter an outbox until their credit returns. */
-    private final AtomicLongArray charged = new AtomicLongArray(PeerClass.COUNT);
+    private final AtomicLongArray charged = new AtomicLongArray(TrafficClass.COUNT);
 
     private final AtomicInteger filled = new AtomicInteger();
 
@@ -36,9 +36,9 @@ final class CreditQueues {
         }
     }
 
-    void charge(PeerClass trafficClass, int bytes) {
+    void charge(TrafficClass trafficClass, int bytes) {
         if (charged.addAndGet(trafficClass.ordinal(), bytes) >= trafficClass.windowBytes) {
-            int backfill = trafficClass == PeerClass.LIVE ? 1 << PeerClass.BACKFILL.ordinal() : 0;
+            int backfill = trafficClass == TrafficClass.LIVE ? 1 << TrafficClass.BACKFILL.ordinal() : 0;
             filled.accumulateAndGet(1 << trafficClass.ordinal() | backfill, (a, b) -> a | b);
         }
     }
@@ -49,15 +49,15 @@ final class CreditQueues {
     }
 
     /** Whether senders that can wait must wait. Backfill also waits for live traffic. */
-    boolean isFull(PeerClass trafficClass) {
+    boolean isFull(TrafficClass trafficClass) {
         return charged.get(trafficClass.ordinal()) >= trafficClass.windowBytes
-                || (trafficClass == PeerClass.BACKFILL && isFull(PeerClass.LIVE));
+                || (trafficClass == TrafficClass.BACKFILL && isFull(TrafficClass.LIVE));
     }
 
     /** The classes that are full, a bit for each. */
     int full() {
         int full = 0;
-        for (PeerClass each : CLASSES) {
+        for (TrafficClass each : CLASSES) {
             full |= isFull(each) ? 1 << each.ordinal() : 0;
         }
         return full;
@@ -82,10 +82,10 @@ final class CreditQueues {
      * @param writer returns the size of the shared body if it had to send that too, else 0
      */
     void send(ToIntFunction<Segment> writer) {
-        for (PeerClass each : CLASSES) {
+        for (TrafficClass each : CLASSES) {
             int index = each.ordinal();
             ArrayDeque<Segment> queue = waiting[index];
-            boolean mayPass = each != PeerClass.BACKFILL || waiting[PeerClass.LIVE.ordinal()].isEmpty();
+            boolean mayPass = each != TrafficClass.BACKFILL || waiting[TrafficClass.LIVE.ordinal()].isEmpty();
             while (mayPass && !queue.isEmpty() && underWay[index] < each.windowBytes) {
                 Segment segment = queue.remove();
                 waitingBytes -= retainedBytes(segment, queue.peek());
@@ -98,7 +98,7 @@ final class CreditQueues {
 
     /** The peer gives credit back. @return false for more than is in use */
     boolean release(int index, long bytes) {
-        if (index < 0 || index >= PeerClass.COUNT || bytes < 0 || bytes > underWay[index]) {
+        if (index < 0 || index >= TrafficClass.COUNT || bytes < 0 || bytes > underWay[index]) {
             return false;
         }
         underWay[index] -= bytes;

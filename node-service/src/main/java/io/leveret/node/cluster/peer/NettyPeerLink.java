@@ -3,7 +3,7 @@ package io.leveret.node.cluster.peer;
 import io.leveret.model.NodeName;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.DirectMemory;
-import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.HeapBudget;
 import io.leveret.node.runtime.SerialExecutor;
 import io.leveret.node.runtime.SystemClock;
 import io.netty.buffer.ByteBuf;
@@ -34,12 +34,12 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * Frames wait for the peer's credit in one queue for each class of traffic, and the classes are served in the order of
- * {@link PeerClass}. Owned by the executor of its sockets. Bounds: each class has its window and one segment sent and
+ * {@link TrafficClass}. Owned by the executor of its sockets. Bounds: each class has its window and one segment sent and
  * not processed; for what waits for credit, see {@link #WAITING_BYTES_MAX}.
  */
 final class NettyPeerLink implements PeerLink {
     private static final Logger LOG = LoggerFactory.getLogger(NettyPeerLink.class);
-    private static final PeerClass[] CLASSES = PeerClass.values();
+    private static final TrafficClass[] CLASSES = TrafficClass.values();
     /** The tolerated silence has this many ticks. After a tick without traffic a ping is sent. */
     private static final int TICKS_PER_SILENCE = 4;
 
@@ -60,7 +60,7 @@ final class NettyPeerLink implements PeerLink {
      * A last resort, since every large sender has a window: with more bytes waiting for credit, the link is closed if
      * the peer returns none for a tick, or if direct memory runs short.
      */
-    static final long WAITING_BYTES_MAX = HeapShare.STALLED_LINK.bytes();
+    static final long WAITING_BYTES_MAX = HeapBudget.STALLED_LINK.bytes();
 
     /**
      * The names of a link.
@@ -94,7 +94,7 @@ final class NettyPeerLink implements PeerLink {
     private boolean isBodyExpiryDue;
     private boolean hasProgressSinceTick = true;
     private int readsInFrame;
-    private final AtomicLongArray released = new AtomicLongArray(PeerClass.COUNT);
+    private final AtomicLongArray released = new AtomicLongArray(TrafficClass.COUNT);
     private final AtomicBoolean isCreditDue = new AtomicBoolean();
     /** A bit for each class that is not writable. The owner writes it, any thread reads it. */
     private volatile int blocked;
@@ -103,14 +103,14 @@ final class NettyPeerLink implements PeerLink {
     /** Null while the link is interrupted. */
     private volatile @Nullable Connection connection;
 
-    private final SentFrames sent = new SentFrames();
+    private final RetransmitBuffer sent = new RetransmitBuffer();
     /** Bytes of frames received over all connections, and what of them the peer was not told of. */
     private long received;
 
     private int unreportedBytes;
     private int unreportedFrames;
     private boolean isFlushDue;
-    private final RoundTrips roundTrips = new RoundTrips(new SystemClock());
+    private final RttTracker roundTrips = new RttTracker(new SystemClock());
     private final AtomicBoolean isProbeDue = new AtomicBoolean();
     private final AtomicLong probeTurns = new AtomicLong();
     private final AtomicLong heardReads = new AtomicLong();
@@ -124,7 +124,7 @@ final class NettyPeerLink implements PeerLink {
 
     /** @param ended told once that this link has ended, on its executor and before listeners hear of it */
     NettyPeerLink(
-            ProvedConnection first,
+            AuthenticatedConnection first,
             SerialExecutor executor,
             Identity identity,
             PeerServices services,
@@ -138,7 +138,7 @@ final class NettyPeerLink implements PeerLink {
         this.allocator = first.channel().alloc();
         this.services = services;
         this.limits = limits;
-        this.bodies = new SharedBodies(HeapShare.REPLICATION_WINDOW.bytes(), interner);
+        this.bodies = new SharedBodies(HeapBudget.REPLICATION_WINDOW.bytes(), interner);
         this.ended = ended;
         carry(first);
     }
@@ -185,23 +185,23 @@ final class NettyPeerLink implements PeerLink {
         }
     }
 
-    private void carry(ProvedConnection next) {
+    private void carry(AuthenticatedConnection next) {
         Connection made = new Connection(next.channel());
         connection = made;
         next.decoder().open(made);
     }
 
     /** Whether this is the link that the peer's process means. */
-    boolean isOf(long boot, LinkPoint its) {
+    boolean isOf(long boot, ResumePosition its) {
         return peerBoot == boot && identity.id() == its.link();
     }
 
     /**
      * Gives up the connection, and waits for the next one.
      *
-     * @return where the link goes on, or {@link LinkPoint#NONE} when it has ended
+     * @return where the link goes on, or {@link ResumePosition#NONE} when it has ended
      */
-    LinkPoint interrupt(String reason) {
+    ResumePosition interrupt(String reason) {
         executor.assertInside();
         Connection last = connection;
         if (isOpen && last != null) {
@@ -213,7 +213,7 @@ final class NettyPeerLink implements PeerLink {
                 services.listeners().forEach(each -> each.interrupted(this));
             }
         }
-        return isOpen ? new LinkPoint(identity.id(), received) : LinkPoint.NONE;
+        return isOpen ? new ResumePosition(identity.id(), received) : ResumePosition.NONE;
     }
 
     /**
@@ -222,7 +222,7 @@ final class NettyPeerLink implements PeerLink {
      * @param its what the peer has received
      * @return false when the link has ended, perhaps because the two sides do not fit together any more
      */
-    boolean goOn(ProvedConnection next, LinkPoint its) {
+    boolean goOn(AuthenticatedConnection next, ResumePosition its) {
         executor.assertInside();
         if (!isOpen || connection != null || !next.channel().isActive()) {
             return false;
@@ -342,7 +342,7 @@ final class NettyPeerLink implements PeerLink {
     }
 
     @Override
-    public boolean isWritable(PeerClass trafficClass) {
+    public boolean isWritable(TrafficClass trafficClass) {
         return isOpen && (blocked & 1 << trafficClass.ordinal()) == 0 && !waiting.isFull(trafficClass);
     }
 
@@ -381,7 +381,7 @@ final class NettyPeerLink implements PeerLink {
         int stillBlocked = connection == null ? CreditQueues.ALL : waiting.full();
         int freed = wasBlocked & ~stillBlocked;
         blocked = stillBlocked;
-        for (PeerClass each : CLASSES) {
+        for (TrafficClass each : CLASSES) {
             if ((freed & 1 << each.ordinal()) != 0) {
                 services.listeners().forEach(listener -> listener.writable(this, each));
             }
@@ -451,11 +451,11 @@ final class NettyPeerLink implements PeerLink {
         }
         PeerService handler = services.find(service);
         int index = classByte & ~PeerFrame.HAS_BODY;
-        if (index >= PeerClass.COUNT || handler == null) {
+        if (index >= TrafficClass.COUNT || handler == null) {
             close("protocol error: unknown frame class " + classByte + " or service " + service);
             return;
         }
-        PeerClass trafficClass = CLASSES[index];
+        TrafficClass trafficClass = CLASSES[index];
         int bytes = payload.remaining() + (index == classByte ? 0 : bodies.takeCredit());
         try {
             if (index == classByte) {
@@ -516,7 +516,7 @@ final class NettyPeerLink implements PeerLink {
     }
 
     @Override
-    public void release(PeerClass trafficClass, int bytes) {
+    public void release(TrafficClass trafficClass, int bytes) {
         long total = released.addAndGet(trafficClass.ordinal(), bytes);
         if (total >= trafficClass.windowBytes / 4 && isCreditDue.compareAndSet(false, true)) {
             executor.run(this::sendCredit);
@@ -525,7 +525,7 @@ final class NettyPeerLink implements PeerLink {
 
     private void sendCredit() {
         isCreditDue.set(false);
-        for (int i = 0; i < PeerClass.COUNT; i++) {
+        for (int i = 0; i < TrafficClass.COUNT; i++) {
             long bytes = released.getAndSet(i, 0);
             if (bytes > 0 && isOpen) {
                 // A part of the stream, because credit that is lost with a connection would be missing for ever.

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * end of the batch, or earlier when they are many.
  */
 final class NettyPeerOutbox implements PeerOutbox {
-    private static final PeerClass[] CLASSES = PeerClass.values();
+    private static final TrafficClass[] CLASSES = TrafficClass.values();
     private static final int SEGMENT_BYTES_MIN = 2 << 10;
     /** Large enough to save system calls, small enough to keep the credit exact. */
     private static final int SEGMENT_BYTES_MAX = 64 << 10;
@@ -28,9 +28,9 @@ final class NettyPeerOutbox implements PeerOutbox {
     private final CreditQueues credit;
     private final Consumer<List<Segment>> taker;
     private final CRC32C crc = new CRC32C();
-    private final @Nullable ByteBuf[] open = new ByteBuf[PeerClass.COUNT];
-    private final int[] openPayload = new int[PeerClass.COUNT];
-    private final byte[] @Nullable [] openBody = new byte[PeerClass.COUNT][];
+    private final @Nullable ByteBuf[] open = new ByteBuf[TrafficClass.COUNT];
+    private final int[] openPayload = new int[TrafficClass.COUNT];
+    private final byte[] @Nullable [] openBody = new byte[TrafficClass.COUNT][];
     private List<Segment> filled = new ArrayList<>();
     private int collectedBytes;
     private boolean isEndAnnounced;
@@ -50,16 +50,16 @@ final class NettyPeerOutbox implements PeerOutbox {
     }
 
     @Override
-    public void send(PeerClass trafficClass, PeerServiceId service, ByteBuffer... parts) {
+    public void send(TrafficClass trafficClass, PeerServiceId service, ByteBuffer... parts) {
         append(trafficClass, service, null, parts);
     }
 
     @Override
-    public void sendShared(PeerClass trafficClass, PeerServiceId service, byte[] body, ByteBuffer... parts) {
+    public void sendShared(TrafficClass trafficClass, PeerServiceId service, byte[] body, ByteBuffer... parts) {
         append(trafficClass, service, body, parts);
     }
 
-    private void append(PeerClass trafficClass, PeerServiceId service, byte @Nullable [] body, ByteBuffer... parts) {
+    private void append(TrafficClass trafficClass, PeerServiceId service, byte @Nullable [] body, ByteBuffer... parts) {
         caller.assertInside();
         int size = PeerFrame.sizeOf(parts);
         int payload = size - PeerFrame.HEADER_BYTES - PeerFrame.ADDRESS_BYTES;
@@ -95,7 +95,7 @@ final class NettyPeerOutbox implements PeerOutbox {
         }
     }
 
-    private void fill(PeerClass trafficClass) {
+    private void fill(TrafficClass trafficClass) {
         int index = trafficClass.ordinal();
         ByteBuf segment = open[index];
         if (segment != null) {
@@ -112,7 +112,7 @@ final class NettyPeerOutbox implements PeerOutbox {
     }
 
     private void handOver() {
-        for (PeerClass each : CLASSES) {
+        for (TrafficClass each : CLASSES) {
             fill(each);
         }
         collectedBytes = 0;

@@ -29,7 +29,7 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
         this.links = new PeerLinks(config, loops, randomness, services, waitingBytesMax);
         this.server = new PeerServer(links);
         this.client = new PeerClient(links, loops.next());
-        services.listen(new EndedProcesses(client, services));
+        services.listen(new PeerExitDetector(client, services));
     }
 
     /**
@@ -66,8 +66,8 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
      * Asks whether a node would accept this one, without becoming its peer. A node that starts uses it to report a
      * wrong secret at once.
      */
-    public CompletionStage<PeerProbe> probe(InetSocketAddress address) {
-        CompletableFuture<PeerProbe> result = new CompletableFuture<>();
+    public CompletionStage<PeerProbeResult> probe(InetSocketAddress address) {
+        CompletableFuture<PeerProbeResult> result = new CompletableFuture<>();
         client.probe(address, result::complete);
         return result;
     }
@@ -75,7 +75,7 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     /** Completes with whether the member's host refuses connections to its link port, which proves that no process runs. */
     public CompletionStage<Boolean> isRefusing(NodeName member) {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
-        client.knock(member, outcome -> result.complete(outcome == PeerClient.Knock.REFUSED));
+        client.knock(member, outcome -> result.complete(outcome == PeerClient.ConnectProbeResult.REFUSED));
         return result;
     }
 

@@ -83,35 +83,35 @@ final class PeerClient {
     }
 
     /** Takes the result of a call. One method is called once, on any thread. */
-    private interface CallOutcome {
-        void proved(ProvedConnection connection, LinkPoint point);
+    private interface ConnectCallback {
+        void proved(AuthenticatedConnection connection, ResumePosition point);
 
         void refused(String peer, PeerRefusal reason);
 
         void failed(String reason);
     }
 
-    void probe(InetSocketAddress address, Consumer<PeerProbe> result) {
-        new Call(address, "", new CallOutcome() {
+    void probe(InetSocketAddress address, Consumer<PeerProbeResult> result) {
+        new OutboundConnection(address, "", new ConnectCallback() {
             @Override
-            public void proved(ProvedConnection connection, LinkPoint point) {
-                result.accept(new PeerProbe.Accepted(connection.peer()));
+            public void proved(AuthenticatedConnection connection, ResumePosition point) {
+                result.accept(new PeerProbeResult.Accepted(connection.peer()));
             }
 
             @Override
             public void refused(String peer, PeerRefusal reason) {
-                result.accept(new PeerProbe.Refused(peer.isEmpty() ? address.toString() : peer, reason));
+                result.accept(new PeerProbeResult.Refused(peer.isEmpty() ? address.toString() : peer, reason));
             }
 
             @Override
             public void failed(String reason) {
-                result.accept(new PeerProbe.Unreachable(reason));
+                result.accept(new PeerProbeResult.Unreachable(reason));
             }
         });
     }
 
     /** What became of a connection that was closed as soon as it was open. */
-    enum Knock {
+    enum ConnectProbeResult {
         ANSWERED,
         /** The machine says that nobody listens on the port. */
         REFUSED,
@@ -120,10 +120,10 @@ final class PeerClient {
     }
 
     /** Tries whether somebody listens on the port of a member. @param result is called once, on any thread */
-    void knock(NodeName member, Consumer<Knock> result) {
+    void knock(NodeName member, Consumer<ConnectProbeResult> result) {
         InetSocketAddress address = addresses.get(member);
         if (address == null) {
-            result.accept(Knock.UNKNOWN);
+            result.accept(ConnectProbeResult.UNKNOWN);
             return;
         }
         resolve(
@@ -133,9 +133,12 @@ final class PeerClient {
                     connected.channel().close();
                     boolean isRefused =
                             failure instanceof ConnectException && !(failure instanceof ConnectTimeoutException);
-                    result.accept(failure == null ? Knock.ANSWERED : isRefused ? Knock.REFUSED : Knock.UNKNOWN);
+                    result.accept(
+                            failure == null
+                                    ? ConnectProbeResult.ANSWERED
+                                    : isRefused ? ConnectProbeResult.REFUSED : ConnectProbeResult.UNKNOWN);
                 }),
-                failure -> result.accept(Knock.UNKNOWN));
+                failure -> result.accept(ConnectProbeResult.UNKNOWN));
     }
 
     private void resolve(InetSocketAddress named, Consumer<InetSocketAddress> then, Consumer<String> otherwise) {
@@ -170,14 +173,14 @@ final class PeerClient {
     }
 
     /** A connection attempt, to the end of the handshake. */
-    private final class Call implements PeerHandshake.Outcome {
-        private final CallOutcome then;
+    private final class OutboundConnection implements PeerHandshake.Callback {
+        private final ConnectCallback then;
         private final String expected;
         private @Nullable Cancellable deadline;
         private @Nullable Channel channel;
         private @Nullable PeerFrameDecoder decoder;
 
-        Call(InetSocketAddress address, String expected, CallOutcome then) {
+        OutboundConnection(InetSocketAddress address, String expected, ConnectCallback then) {
             this.expected = expected;
             this.then = then;
             resolve(
@@ -205,7 +208,7 @@ final class PeerClient {
             PeerHandshake handshake = PeerHandshake.calling(links.config(), connected, links.nonce(), this, expected);
             PeerFrameDecoder made = new PeerFrameDecoder(handshake);
             decoder = made;
-            connected.pipeline().addLast(made, PeerErrors.INSTANCE);
+            connected.pipeline().addLast(made, PeerExceptionHandler.INSTANCE);
             deadline = links.executorOf(connected)
                     .schedule(
                             () -> handshake.broken("handshake timed out"),
@@ -214,12 +217,12 @@ final class PeerClient {
         }
 
         @Override
-        public LinkPoint pointOf(String peer, long peerBoot) {
-            return channel == null ? LinkPoint.NONE : links.pointOf(new NodeName(peer), peerBoot, channel);
+        public ResumePosition pointOf(String peer, long peerBoot) {
+            return channel == null ? ResumePosition.NONE : links.pointOf(new NodeName(peer), peerBoot, channel);
         }
 
         @Override
-        public void proved(String peer, long peerBoot, boolean isProbe, LinkPoint point) {
+        public void proved(String peer, long peerBoot, boolean isProbe, ResumePosition point) {
             if (channel == null || decoder == null) {
                 throw new IllegalStateException("a handshake without a connection");
             }
@@ -228,7 +231,7 @@ final class PeerClient {
             } else if (deadline != null) {
                 deadline.cancel();
             }
-            then.proved(new ProvedConnection(channel, decoder, new NodeName(peer), peerBoot), point);
+            then.proved(new AuthenticatedConnection(channel, decoder, new NodeName(peer), peerBoot), point);
         }
 
         @Override
@@ -296,7 +299,7 @@ final class PeerClient {
                 return;
             }
             isBusy = true;
-            new Call(to, name.value(), new Attempt());
+            new OutboundConnection(to, name.value(), new TargetCallback());
         }
 
         private void again(String reason) {
@@ -315,9 +318,9 @@ final class PeerClient {
             channel.closeFuture().addListener(closed -> executor.run(() -> again("connection closed")));
         }
 
-        private final class Attempt implements CallOutcome {
+        private final class TargetCallback implements ConnectCallback {
             @Override
-            public void proved(ProvedConnection connection, LinkPoint point) {
+            public void proved(AuthenticatedConnection connection, ResumePosition point) {
                 links.welcomed(connection, point);
                 executor.run(() -> connected(connection.channel()));
             }

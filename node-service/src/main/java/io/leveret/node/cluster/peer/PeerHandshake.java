@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *                                         ←         WELCOME(point of the called)
  * </pre>
  *
- * The points tell whether the connection goes on with an earlier link, and from where ({@link LinkPoint}).
+ * The points tell whether the connection goes on with an earlier link, and from where ({@link ResumePosition}).
  *
  * <p>Either side may refuse with REFUSED(reason). A probe is the same exchange, after which the caller closes the
  * connection. Owned by the connection's executor.
@@ -36,10 +36,10 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
     private static final int POINT_BYTES = 16;
 
     /** Takes the result of the handshake: one method is called once. */
-    interface Outcome {
+    interface Callback {
         /** The caller asks where its link with this process of the peer, if there is one, goes on. */
-        default LinkPoint pointOf(String peer, long peerBoot) {
-            return LinkPoint.NONE;
+        default ResumePosition pointOf(String peer, long peerBoot) {
+            return ResumePosition.NONE;
         }
 
         /**
@@ -48,14 +48,14 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
          *
          * @param point of the other side
          */
-        void proved(String peer, long peerBoot, boolean isProbe, LinkPoint point);
+        void proved(String peer, long peerBoot, boolean isProbe, ResumePosition point);
 
         void refused(String peer, PeerRefusal reason);
 
         void failed(String reason);
     }
 
-    private enum Waiting {
+    private enum ExpectedFrame {
         HELLO,
         CHALLENGE,
         PROOF,
@@ -66,15 +66,15 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
     private final PeerConfig config;
     private final Channel channel;
     private final byte[] nonce;
-    private final Outcome outcome;
-    private Waiting waiting;
+    private final Callback outcome;
+    private ExpectedFrame waiting;
     private boolean isProbe;
     private String peer;
     private long peerBoot;
     private @Nullable PeerProof proof;
 
     private PeerHandshake(
-            PeerConfig config, Channel channel, byte[] nonce, Outcome outcome, Waiting first, String peer) {
+            PeerConfig config, Channel channel, byte[] nonce, Callback outcome, ExpectedFrame first, String peer) {
         this.config = config;
         this.channel = channel;
         this.nonce = nonce;
@@ -83,14 +83,14 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
         this.peer = peer;
     }
 
-    static PeerHandshake called(PeerConfig config, Channel channel, byte[] nonce, Outcome outcome) {
+    static PeerHandshake called(PeerConfig config, Channel channel, byte[] nonce, Callback outcome) {
         return new PeerHandshake(
-                config, channel, nonce, outcome, Waiting.HELLO, String.valueOf(channel.remoteAddress()));
+                config, channel, nonce, outcome, ExpectedFrame.HELLO, String.valueOf(channel.remoteAddress()));
     }
 
     /** @param expected the name of the called node; empty for a probe, which accepts any */
-    static PeerHandshake calling(PeerConfig config, Channel channel, byte[] nonce, Outcome outcome, String expected) {
-        PeerHandshake handshake = new PeerHandshake(config, channel, nonce, outcome, Waiting.CHALLENGE, expected);
+    static PeerHandshake calling(PeerConfig config, Channel channel, byte[] nonce, Callback outcome, String expected) {
+        PeerHandshake handshake = new PeerHandshake(config, channel, nonce, outcome, ExpectedFrame.CHALLENGE, expected);
         handshake.isProbe = expected.isEmpty();
         handshake.sendHello();
         return handshake;
@@ -114,14 +114,14 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
                 broken("a frame before the handshake");
             } else if (type == PeerFrame.REFUSED) {
                 refusedByPeer(payload.get());
-            } else if (type == PeerFrame.HELLO && waiting == Waiting.HELLO) {
+            } else if (type == PeerFrame.HELLO && waiting == ExpectedFrame.HELLO) {
                 onHello(payload);
-            } else if (type == PeerFrame.CHALLENGE && waiting == Waiting.CHALLENGE) {
+            } else if (type == PeerFrame.CHALLENGE && waiting == ExpectedFrame.CHALLENGE) {
                 onChallenge(payload);
-            } else if (type == PeerFrame.PROOF && waiting == Waiting.PROOF) {
+            } else if (type == PeerFrame.PROOF && waiting == ExpectedFrame.PROOF) {
                 onProof(payload);
-            } else if (type == PeerFrame.WELCOME && waiting == Waiting.WELCOME) {
-                waiting = Waiting.NOTHING;
+            } else if (type == PeerFrame.WELCOME && waiting == ExpectedFrame.WELCOME) {
+                waiting = ExpectedFrame.NOTHING;
                 outcome.proved(peer, peerBoot, isProbe, pointFrom(payload));
             } else {
                 broken("frame " + type + " is not expected while waiting for " + waiting);
@@ -157,7 +157,7 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
         } else {
             PeerProof exchange = new PeerProof(VERSION, callerNonce, nonce, caller, self);
             proof = exchange;
-            waiting = Waiting.PROOF;
+            waiting = ExpectedFrame.PROOF;
             sendChallenge(exchange, self.getBytes(StandardCharsets.UTF_8));
         }
     }
@@ -189,8 +189,8 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
         } else if (!PeerProof.isEqual(exchange.ofCalled(config.secret()), shown)) {
             refuse(PeerRefusal.WRONG_SECRET);
         } else {
-            waiting = Waiting.WELCOME;
-            LinkPoint point = isProbe ? LinkPoint.NONE : outcome.pointOf(peer, peerBoot);
+            waiting = ExpectedFrame.WELCOME;
+            ResumePosition point = isProbe ? ResumePosition.NONE : outcome.pointOf(peer, peerBoot);
             ByteBuffer out = ByteBuffer.allocate(PeerProof.PROOF_BYTES + POINT_BYTES);
             send(PeerFrame.PROOF, put(out.put(exchange.ofCaller(config.secret())), point));
         }
@@ -199,11 +199,11 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
     private void onProof(ByteBuffer in) {
         byte[] shown = new byte[PeerProof.PROOF_BYTES];
         in.get(shown);
-        LinkPoint point = pointFrom(in);
+        ResumePosition point = pointFrom(in);
         if (proof == null || !PeerProof.isEqual(proof.ofCaller(config.secret()), shown)) {
             refuse(PeerRefusal.WRONG_SECRET);
         } else {
-            waiting = Waiting.NOTHING;
+            waiting = ExpectedFrame.NOTHING;
             outcome.proved(peer, peerBoot, isProbe, point);
         }
     }
@@ -213,34 +213,34 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
      *
      * @param point with another link number than the caller's, if a new link begins
      */
-    void welcome(LinkPoint point) {
+    void welcome(ResumePosition point) {
         send(PeerFrame.WELCOME, put(ByteBuffer.allocate(POINT_BYTES), point));
     }
 
-    private static ByteBuffer put(ByteBuffer out, LinkPoint point) {
+    private static ByteBuffer put(ByteBuffer out, ResumePosition point) {
         return out.putLong(point.link()).putLong(point.received()).flip();
     }
 
-    private static LinkPoint pointFrom(ByteBuffer in) {
-        return new LinkPoint(in.getLong(), in.getLong());
+    private static ResumePosition pointFrom(ByteBuffer in) {
+        return new ResumePosition(in.getLong(), in.getLong());
     }
 
     private void refuse(PeerRefusal reason) {
-        waiting = Waiting.NOTHING;
+        waiting = ExpectedFrame.NOTHING;
         send(PeerFrame.REFUSED, ByteBuffer.wrap(new byte[] {(byte) reason.ordinal()}));
         outcome.refused(peer, reason);
     }
 
     private void refusedByPeer(int code) {
-        waiting = Waiting.NOTHING;
+        waiting = ExpectedFrame.NOTHING;
         PeerRefusal[] reasons = PeerRefusal.values();
         outcome.refused(peer, code >= 0 && code < reasons.length ? reasons[code] : PeerRefusal.WRONG_VERSION);
     }
 
     @Override
     public void broken(String reason) {
-        if (waiting != Waiting.NOTHING) {
-            waiting = Waiting.NOTHING;
+        if (waiting != ExpectedFrame.NOTHING) {
+            waiting = ExpectedFrame.NOTHING;
             outcome.failed(reason);
         }
     }

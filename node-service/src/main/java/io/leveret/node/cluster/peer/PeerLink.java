@@ -58,10 +58,10 @@ public interface PeerLink {
      * False while the link is interrupted, and while the frames given to its outboxes fill the window of this class. Then {@link
      * PeerListener#writable} is called. Frames that are sent meanwhile take memory, so a sender that can wait must wait.
      */
-    boolean isWritable(PeerClass trafficClass);
+    boolean isWritable(TrafficClass trafficClass);
 
     /** Gives credit back to the peer for frames that a service with {@link PeerService#releasesItself} has handled. */
-    void release(PeerClass trafficClass, int bytes);
+    void release(TrafficClass trafficClass, int bytes);
 
     /** Ends the link. The peer hears of it. */
     void close(String reason);

@@ -87,15 +87,15 @@ final class PeerLinks {
     }
 
     /** This node has called a peer: where their link goes on. Called on the connection's loop. */
-    LinkPoint pointOf(NodeName peer, long boot, Channel channel) {
+    ResumePosition pointOf(NodeName peer, long boot, Channel channel) {
         NettyPeerLink link = links.get(peer);
         return link != null && link.peerBoot() == boot && link.executor() == executorOf(channel)
                 ? link.interrupt(REPLACED)
-                : LinkPoint.NONE;
+                : ResumePosition.NONE;
     }
 
     /** The peer that this node has called goes on with their link, or begins a new one. On the connection's loop. */
-    void welcomed(ProvedConnection connection, LinkPoint its) {
+    void welcomed(AuthenticatedConnection connection, ResumePosition its) {
         NettyPeerLink link = links.get(connection.peer());
         if (link == null || !link.isOf(connection.boot(), its) || link.executor() != executorOf(connection.channel())) {
             begin(connection, its.link(), () -> {});
@@ -105,7 +105,7 @@ final class PeerLinks {
     }
 
     /** A peer has called this node. Its point names the link that it wants to go on with. On the connection's loop. */
-    void accepted(ProvedConnection connection, LinkPoint its, PeerHandshake handshake) {
+    void accepted(AuthenticatedConnection connection, ResumePosition its, PeerHandshake handshake) {
         NettyPeerLink link = links.get(connection.peer());
         if (link != null && link.isOf(connection.boot(), its)) {
             loops.move(connection.channel(), link.executor(), () -> goOn(link, connection, its, handshake));
@@ -114,9 +114,10 @@ final class PeerLinks {
         }
     }
 
-    private void goOn(NettyPeerLink link, ProvedConnection connection, LinkPoint its, PeerHandshake handshake) {
-        LinkPoint point = link.interrupt(REPLACED);
-        if (point.equals(LinkPoint.NONE)) {
+    private void goOn(
+            NettyPeerLink link, AuthenticatedConnection connection, ResumePosition its, PeerHandshake handshake) {
+        ResumePosition point = link.interrupt(REPLACED);
+        if (point.equals(ResumePosition.NONE)) {
             begin(connection, handshake);
             return;
         }
@@ -126,9 +127,9 @@ final class PeerLinks {
         }
     }
 
-    private void begin(ProvedConnection connection, PeerHandshake handshake) {
+    private void begin(AuthenticatedConnection connection, PeerHandshake handshake) {
         long number = linkNumbers.incrementAndGet();
-        begin(connection, number, () -> handshake.welcome(new LinkPoint(number, 0)));
+        begin(connection, number, () -> handshake.welcome(new ResumePosition(number, 0)));
     }
 
     /**
@@ -137,7 +138,7 @@ final class PeerLinks {
      * @param id the number that the called node gave to the link
      * @param whenStarting runs when the older link, if any, has ended, just before this one starts
      */
-    private void begin(ProvedConnection connection, long id, Runnable whenStarting) {
+    private void begin(AuthenticatedConnection connection, long id, Runnable whenStarting) {
         NodeName peer = connection.peer();
         NettyPeerLink link = new NettyPeerLink(
                 connection,

@@ -22,7 +22,7 @@ public interface PeerListener {
     default void processEnded(PeerLink link) {}
 
     /** The link has credit for frames of this class again. */
-    default void writable(PeerLink link, PeerClass trafficClass) {}
+    default void writable(PeerLink link, TrafficClass trafficClass) {}
 
     /**
      * A connection was refused: the secret or the link format differs, or a node name is wrong.

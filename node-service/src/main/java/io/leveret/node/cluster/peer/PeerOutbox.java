@@ -13,11 +13,11 @@ public interface PeerOutbox {
      *
      * @throws IllegalArgumentException when the parts exceed {@link PeerTransport#PAYLOAD_BYTES_MAX}
      */
-    void send(PeerClass trafficClass, PeerServiceId service, ByteBuffer... parts);
+    void send(TrafficClass trafficClass, PeerServiceId service, ByteBuffer... parts);
 
     /**
      * Sends a frame that ends with a body which other frames have too. The body is not copied before its turn, and crosses
      * the link once for frames that are sent at about the same time. Needs the feature flag shared_bodies.
      */
-    void sendShared(PeerClass trafficClass, PeerServiceId service, byte[] body, ByteBuffer... parts);
+    void sendShared(TrafficClass trafficClass, PeerServiceId service, byte[] body, ByteBuffer... parts);
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Rare questions to other nodes and their answers, over one service. The path of a message does not use them. Each
- * question gets one answer, or {@link PeerAnswer.Unknown} after its time. Owned by one executor. Bound: the questions
+ * question gets one answer, or {@link PeerResponse.Unknown} after its time. Owned by one executor. Bound: the questions
  * within one time-out.
  */
 public final class PeerRequests implements PeerService, PeerListener {
@@ -32,27 +32,27 @@ public final class PeerRequests implements PeerService, PeerListener {
         CompletionStage<ByteBuffer> handle(NodeName asker, ByteBuffer question);
     }
 
-    private record Pending(PeerLink link, CompletableFuture<PeerAnswer> answer, Cancellable timeout) {}
+    private record PendingRequest(PeerLink link, CompletableFuture<PeerResponse> answer, Cancellable timeout) {}
 
     private final PeerTransport transport;
     private final PeerServiceId service;
-    private final PeerClass sendClass;
+    private final TrafficClass sendClass;
     private final SerialExecutor executor;
     private final Handler handler;
-    private final Map<Long, Pending> pending = new HashMap<>();
+    private final Map<Long, PendingRequest> pending = new HashMap<>();
     private long lastNumber;
 
     /** Makes the object and registers it with the transport. */
     public static PeerRequests register(
             PeerTransport transport, PeerServiceId service, SerialExecutor executor, Handler handler) {
-        return register(transport, service, PeerClass.CLIENT, executor, handler);
+        return register(transport, service, TrafficClass.CLIENT, executor, handler);
     }
 
     /** Registers a service whose frames use the given class of traffic. */
     public static PeerRequests register(
             PeerTransport transport,
             PeerServiceId service,
-            PeerClass sendClass,
+            TrafficClass sendClass,
             SerialExecutor executor,
             Handler handler) {
         PeerRequests requests = new PeerRequests(transport, service, sendClass, executor, handler);
@@ -64,7 +64,7 @@ public final class PeerRequests implements PeerService, PeerListener {
     private PeerRequests(
             PeerTransport transport,
             PeerServiceId service,
-            PeerClass sendClass,
+            TrafficClass sendClass,
             SerialExecutor executor,
             Handler handler) {
         this.transport = transport;
@@ -75,36 +75,36 @@ public final class PeerRequests implements PeerService, PeerListener {
     }
 
     /** Any thread. The stage never fails; it completes on this object's executor. */
-    public CompletionStage<PeerAnswer> ask(NodeName peer, ByteBuffer question, long timeoutNanos) {
-        CompletableFuture<PeerAnswer> answer = new CompletableFuture<>();
+    public CompletionStage<PeerResponse> ask(NodeName peer, ByteBuffer question, long timeoutNanos) {
+        CompletableFuture<PeerResponse> answer = new CompletableFuture<>();
         executor.run(() -> {
             PeerLink link = transport.link(peer);
             if (link == null || !link.isOpen()) {
-                answer.complete(new PeerAnswer.NotSent());
+                answer.complete(new PeerResponse.NotSent());
                 return;
             }
             long number = ++lastNumber;
             Cancellable timeout = executor.schedule(
                     () -> end(number, Causes.timedOut("request to " + peer, Duration.ofNanos(timeoutNanos))),
                     timeoutNanos);
-            pending.put(number, new Pending(link, answer, timeout));
+            pending.put(number, new PendingRequest(link, answer, timeout));
             send(link, QUESTION, number, question);
         });
         return answer;
     }
 
     @Override
-    public void received(PeerLink link, PeerClass trafficClass, ByteBuffer payload) {
+    public void received(PeerLink link, TrafficClass trafficClass, ByteBuffer payload) {
         byte kind = payload.get();
         long number = payload.getLong();
         if (kind == QUESTION) {
             // Earlier frames may be waiting to be passed to other executors at the end of this batch: they go first.
             link.executor().atEndOfBatch(() -> answer(link, number, payload));
         } else if (kind == ANSWER) {
-            executor.run(() -> complete(number, new PeerAnswer.Answered(payload)));
+            executor.run(() -> complete(number, new PeerResponse.Success(payload)));
         } else {
             String reason = StandardCharsets.UTF_8.decode(payload).toString();
-            executor.run(() -> complete(number, new PeerAnswer.Refused(reason)));
+            executor.run(() -> complete(number, new PeerResponse.Refused(reason)));
         }
     }
 
@@ -136,11 +136,11 @@ public final class PeerRequests implements PeerService, PeerListener {
     }
 
     private void end(long number, String reason) {
-        complete(number, new PeerAnswer.Unknown(reason));
+        complete(number, new PeerResponse.Unknown(reason));
     }
 
-    private void complete(long number, PeerAnswer answer) {
-        @Nullable Pending asked = pending.remove(number);
+    private void complete(long number, PeerResponse answer) {
+        @Nullable PendingRequest asked = pending.remove(number);
         if (asked != null) {
             asked.timeout().cancel();
             asked.answer().complete(answer);

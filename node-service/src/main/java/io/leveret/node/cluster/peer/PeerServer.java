@@ -39,7 +39,7 @@ final class PeerServer {
                         if (tls != null) {
                             tls.called(channel);
                         }
-                        new Incoming(channel);
+                        new InboundConnection(channel);
                     }
                 })
                 .bind(address)
@@ -58,17 +58,17 @@ final class PeerServer {
     }
 
     /** One connection until it is a link. */
-    private final class Incoming implements PeerHandshake.Outcome {
+    private final class InboundConnection implements PeerHandshake.Callback {
         private final Channel channel;
         private final PeerHandshake handshake;
         private final PeerFrameDecoder decoder;
         private final Cancellable deadline;
 
-        Incoming(Channel channel) {
+        InboundConnection(Channel channel) {
             this.channel = channel;
             handshake = PeerHandshake.called(links.config(), channel, links.nonce(), this);
             decoder = new PeerFrameDecoder(handshake);
-            channel.pipeline().addLast(decoder, PeerErrors.INSTANCE);
+            channel.pipeline().addLast(decoder, PeerExceptionHandler.INSTANCE);
             deadline = links.executorOf(channel)
                     .schedule(
                             () -> handshake.broken("handshake timed out"),
@@ -76,12 +76,13 @@ final class PeerServer {
         }
 
         @Override
-        public void proved(String peer, long peerBoot, boolean isProbe, LinkPoint point) {
+        public void proved(String peer, long peerBoot, boolean isProbe, ResumePosition point) {
             deadline.cancel();
             if (isProbe) {
-                handshake.welcome(LinkPoint.NONE);
+                handshake.welcome(ResumePosition.NONE);
             } else {
-                links.accepted(new ProvedConnection(channel, decoder, new NodeName(peer), peerBoot), point, handshake);
+                links.accepted(
+                        new AuthenticatedConnection(channel, decoder, new NodeName(peer), peerBoot), point, handshake);
             }
         }
 

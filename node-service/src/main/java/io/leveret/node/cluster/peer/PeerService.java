@@ -13,7 +13,7 @@ public interface PeerService {
      * @throws java.nio.BufferUnderflowException when the payload has the wrong format; the link is closed
      * @throws IllegalArgumentException likewise
      */
-    void received(PeerLink link, PeerClass trafficClass, ByteBuffer payload);
+    void received(PeerLink link, TrafficClass trafficClass, ByteBuffer payload);
 
     /**
      * Handles a frame of {@link PeerOutbox#sendShared}.
@@ -21,7 +21,7 @@ public interface PeerService {
      * @param creditBytes the credit to release for it, which includes the body unless the link had that cached
      */
     default void onSharedFrame(
-            PeerLink link, PeerClass trafficClass, ByteBuffer payload, byte[] body, int creditBytes) {
+            PeerLink link, TrafficClass trafficClass, ByteBuffer payload, byte[] body, int creditBytes) {
         throw new IllegalArgumentException("unexpected shared body");
     }
 

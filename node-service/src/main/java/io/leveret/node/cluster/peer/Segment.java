@@ -5,4 +5,4 @@ import org.jspecify.annotations.Nullable;
 
 /** Some frames of one class in one buffer, and the body that those with {@link PeerFrame#HAS_BODY} share. */
 @SuppressWarnings("ArrayRecordComponent") // bodies are compared by identity
-record Segment(PeerClass trafficClass, ByteBuf bytes, int payloadBytes, byte @Nullable [] body) {}
+record Segment(TrafficClass trafficClass, ByteBuf bytes, int payloadBytes, byte @Nullable [] body) {}

@@ -6,7 +6,7 @@ import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.PolicyMatcher;
-import io.leveret.node.broker.definitions.PolicyMatchers;
+import io.leveret.node.broker.definitions.PolicyMatcherCache;
 import io.leveret.node.cluster.metadata.ClusterCommand.AddReplica;
 import io.leveret.node.cluster.metadata.ClusterCommand.Move;
 import io.leveret.node.cluster.metadata.ClusterCommand.NodeDown;
@@ -16,7 +16,7 @@ import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.ReplicaMove;
-import io.leveret.node.runtime.Containment;
+import io.leveret.node.runtime.FaultIsolation;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 import java.time.Duration;
@@ -43,8 +43,8 @@ import org.slf4j.LoggerFactory;
  * down. It runs on every node, and acts only on the Raft leader.
  *
  * <pre>
- * metadata changes --collected--> check the affected queues --MirrorPlacement.next--> commands --answered--> check
- * liveness changes ------------> AbsenceWatch --up-to-date read, still absent--> NodeDown
+ * metadata changes --collected--> check the affected queues --PlacementPlanner.next--> commands --answered--> check
+ * liveness changes ------------> NodeDownDetector --up-to-date read, still absent--> NodeDown
  * </pre>
  *
  * <p>The only state is the set of queues to check. After an outcome that is stale, unknown or lost with the Raft
@@ -75,10 +75,10 @@ public final class PlacementController implements AutoCloseable {
     private final SerialExecutor executor;
     private final NodeClock clock;
     private final PlacementSettings settings;
-    private final PlannedMoves moves;
+    private final LeaderMover moves;
     private final Rebalancer rebalancer;
-    private final AbsenceWatch absences;
-    private final PolicyMatchers matchers = new PolicyMatchers();
+    private final NodeDownDetector absences;
+    private final PolicyMatcherCache matchers = new PolicyMatcherCache();
     private final Set<QueueName> concerned = new LinkedHashSet<>();
     private final Map<Long, PlacementStep> underWay = new HashMap<>();
     /** Why queues cannot be planned. They stay where they are, and each check tries again. Read on any thread. */
@@ -120,9 +120,9 @@ public final class PlacementController implements AutoCloseable {
         this.executor = executor;
         this.clock = clock;
         this.settings = settings;
-        this.moves = new PlannedMoves(store, executor, clock, moves);
+        this.moves = new LeaderMover(store, executor, clock, moves);
         this.rebalancer = new Rebalancer(store, executor, this.moves);
-        this.absences = new AbsenceWatch(liveness, store, settings.unseenGrace());
+        this.absences = new NodeDownDetector(liveness, store, settings.unseenGrace());
         store.addListener(this::changed);
         liveness.onChange(() -> executor.execute(this::watch));
         store.onRaftLeader(() -> executor.execute(this::watch));
@@ -150,7 +150,7 @@ public final class PlacementController implements AutoCloseable {
      * @param weights how much each queue counts; one with 0 stays where it is
      * @return the moves, once they are planned
      */
-    public CompletionStage<Rebalancing> rebalance(ToLongFunction<QueueName> weights, boolean movesReplicas) {
+    public CompletionStage<RebalanceTracker> rebalance(ToLongFunction<QueueName> weights, boolean movesReplicas) {
         return rebalancer.begin(weights, movesReplicas);
     }
 
@@ -176,7 +176,7 @@ public final class PlacementController implements AutoCloseable {
                 .filter(Objects::nonNull)
                 .filter(each -> hasKnownPolicy(image, each))
                 .toList();
-        List<Move.Step> steps = Rebalance.towards(
+        List<Move.Step> steps = LeaderBalancer.towards(
                 to, new PlannedLoads(image), placed, each -> matchers.mirroring(image.definitions(), each.queue()));
         return moves.move(steps).thenApply(done -> steps.size());
     }
@@ -187,7 +187,7 @@ public final class PlacementController implements AutoCloseable {
     }
 
     private boolean hasKnownPolicy(ClusterImage image, QueuePlacement placement) {
-        return Containment.faultOf(() -> matchers.mirroring(image.definitions(), placement.queue())) == null;
+        return FaultIsolation.faultOf(() -> matchers.mirroring(image.definitions(), placement.queue())) == null;
     }
 
     private boolean leads() {
@@ -308,7 +308,7 @@ public final class PlacementController implements AutoCloseable {
             hasMissed = true;
             return;
         }
-        if (Containment.faultOf(this::collectPolicies) != null || concerned.size() > CONCERNED_MAX) {
+        if (FaultIsolation.faultOf(this::collectPolicies) != null || concerned.size() > CONCERNED_MAX) {
             sweep();
         }
         policiesBefore.clear();
@@ -320,13 +320,13 @@ public final class PlacementController implements AutoCloseable {
             return; // the answers to these steps start the next turn
         }
         ClusterImage image = store.cluster();
-        Plan plan = new Plan(image);
+        ProposalBatch plan = new ProposalBatch(image);
         List<QueueName> queues = nextQueues(image, Math.min(QUEUES_PER_TURN, capacity));
         for (QueueName queue : queues) {
             QueuePlacement placement = image.placement(queue);
             // A queue with a step without an answer is checked again when the answer arrives.
             if (placement != null && !underWay.containsKey(placement.incarnation())) {
-                note(queue, Containment.faultOf(() -> plan.look(placement)));
+                note(queue, FaultIsolation.faultOf(() -> plan.look(placement)));
             }
         }
         plan.propose();
@@ -339,7 +339,7 @@ public final class PlacementController implements AutoCloseable {
             return;
         }
         String reason = "its mirrors are unchanged, because placement on " + store.localNode() + " failed with "
-                + Containment.reason(fault);
+                + FaultIsolation.reason(fault);
         if (!reason.equals(failures.put(queue, reason))) {
             LOG.error("cannot plan the replica placement of queue {}", queue, fault);
         }
@@ -367,14 +367,14 @@ public final class PlacementController implements AutoCloseable {
     }
 
     /** The proposals of one turn: one command for each kind of step. */
-    private final class Plan {
+    private final class ProposalBatch {
         private final ClusterImage image;
         private final PlannedLoads loads;
         private final List<AddReplica.Step> adds = new ArrayList<>();
         private final List<RemoveReplica.Step> removals = new ArrayList<>();
         private final List<Move.Step> leads = new ArrayList<>();
 
-        Plan(ClusterImage image) {
+        ProposalBatch(ClusterImage image) {
             this.image = image;
             this.loads = new PlannedLoads(image);
             underWay.forEach((incarnation, step) -> {
@@ -387,7 +387,7 @@ public final class PlacementController implements AutoCloseable {
 
         void look(QueuePlacement placement) {
             PlacementStep step =
-                    MirrorPlacement.next(loads, placement, matchers.mirroring(image.definitions(), placement.queue()));
+                    PlacementPlanner.next(loads, placement, matchers.mirroring(image.definitions(), placement.queue()));
             if (step == null) {
                 return;
             }

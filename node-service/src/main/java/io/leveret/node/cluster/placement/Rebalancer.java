@@ -1,7 +1,7 @@
 package io.leveret.node.cluster.placement;
 
 import io.leveret.model.QueueName;
-import io.leveret.node.broker.definitions.PolicyMatchers;
+import io.leveret.node.broker.definitions.PolicyMatcherCache;
 import io.leveret.node.cluster.metadata.ClusterCommand.LeaveTask;
 import io.leveret.node.cluster.metadata.ClusterCommand.TakeTask;
 import io.leveret.node.cluster.metadata.ClusterImage;
@@ -9,7 +9,7 @@ import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.ReplicaMove;
 import io.leveret.node.cluster.metadata.TaskOwner;
-import io.leveret.node.runtime.Containment;
+import io.leveret.node.runtime.FaultIsolation;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,34 +38,34 @@ final class Rebalancer {
 
     private final MetadataStore store;
     private final SerialExecutor executor;
-    private final PlannedMoves leaders;
-    private final PlacementForecast forecast = new PlacementForecast();
-    private final PolicyMatchers matchers = new PolicyMatchers();
+    private final LeaderMover leaders;
+    private final RebalancePlanner forecast = new RebalancePlanner();
+    private final PolicyMatcherCache matchers = new PolicyMatcherCache();
     /** Tasks whose removal is proposed, and not answered. */
     private final Set<String> leaving = new HashSet<>();
 
-    private @Nullable Run run;
+    private @Nullable ReplicaPhase run;
 
-    Rebalancer(MetadataStore store, SerialExecutor executor, PlannedMoves leaders) {
+    Rebalancer(MetadataStore store, SerialExecutor executor, LeaderMover leaders) {
         this.store = store;
         this.executor = executor;
         this.leaders = leaders;
     }
 
     /** Any thread. See {@link PlacementController#rebalance}. */
-    CompletionStage<Rebalancing> begin(ToLongFunction<QueueName> weights, boolean movesReplicas) {
+    CompletionStage<RebalanceTracker> begin(ToLongFunction<QueueName> weights, boolean movesReplicas) {
         return store.clusterUpToDate().thenApply(image -> {
-            PlacementForecast.Plan plan = forecast.plan(image, weights, movesReplicas);
+            RebalancePlanner.Plan plan = forecast.plan(image, weights, movesReplicas);
             LOG.info(
                     "rebalance: {} replicas and {} leaders to move",
                     plan.replicas().size(),
                     plan.leaders().size());
-            Rebalancing progress = new Rebalancing(plan);
+            RebalanceTracker progress = new RebalanceTracker(plan);
             executor.execute(() -> {
                 if (run != null) {
                     run.progress.end.complete(false);
                 }
-                run = plan.replicas().isEmpty() ? null : new Run(plan, progress, weights);
+                run = plan.replicas().isEmpty() ? null : new ReplicaPhase(plan, progress, weights);
                 if (run == null) {
                     leaders.move(plan.steps()).whenComplete((done, failure) -> progress.end.complete(true));
                 }
@@ -115,26 +115,26 @@ final class Rebalancer {
         QueuePlacement queue = move == null ? null : image.placement(move.incarnation());
         return move != null
                 && queue != null
-                && Containment.faultOf(() -> matchers.mirroring(image.definitions(), queue.queue())) == null
-                && MirrorPlacement.isUnderWay(
+                && FaultIsolation.faultOf(() -> matchers.mirroring(image.definitions(), queue.queue())) == null
+                && PlacementPlanner.isUnderWay(
                         new PlannedLoads(image), queue, matchers.mirroring(image.definitions(), queue.queue()), move);
     }
 
     /** A move whose task is proposed. */
-    private record Begun(ReplicaMove move, String task, CompletableFuture<?> proposal) {}
+    private record StartedMove(ReplicaMove move, String task, CompletableFuture<?> proposal) {}
 
     /** A rebalance while it moves replicas. */
-    private final class Run {
-        final Rebalancing progress;
+    private final class ReplicaPhase {
+        final RebalanceTracker progress;
         /** Tasks that this node has ended. If another one goes before its move is done, the rebalance is cancelled. */
         final Set<String> givenUp = new HashSet<>();
 
         private final ToLongFunction<QueueName> weights;
         private final Set<ReplicaMove> waiting;
-        private final Map<Long, Begun> begun = new HashMap<>();
+        private final Map<Long, StartedMove> begun = new HashMap<>();
         private boolean isCancelled;
 
-        Run(PlacementForecast.Plan plan, Rebalancing progress, ToLongFunction<QueueName> weights) {
+        ReplicaPhase(RebalancePlanner.Plan plan, RebalanceTracker progress, ToLongFunction<QueueName> weights) {
             this.progress = progress;
             this.weights = weights;
             this.waiting = new LinkedHashSet<>(plan.replicas());
@@ -170,18 +170,18 @@ final class Rebalancer {
             String task = move.task(image);
             if (task != null) {
                 CompletionStage<?> proposal = store.propose(new TakeTask(task, store.localNode(), store.boot()));
-                begun.put(move.incarnation(), new Begun(move, task, proposal.toCompletableFuture()));
+                begun.put(move.incarnation(), new StartedMove(move, task, proposal.toCompletableFuture()));
             }
         }
 
-        private void withdraw(ClusterImage image, Begun each) {
+        private void withdraw(ClusterImage image, StartedMove each) {
             TaskOwner owner = image.tasks().get(each.task());
             if (owner != null) {
                 end(each.task(), owner);
             }
         }
 
-        private boolean hasEnded(Begun each) {
+        private boolean hasEnded(StartedMove each) {
             ClusterImage image = store.cluster(); // has the effect of the proposal
             if (image.tasks().containsKey(each.task())) {
                 return false;
@@ -203,7 +203,7 @@ final class Rebalancer {
         private void moveLeaders() {
             store.clusterUpToDate()
                     .thenCompose(image -> {
-                        PlacementForecast.Plan rest = forecast.plan(image, weights, false);
+                        RebalancePlanner.Plan rest = forecast.plan(image, weights, false);
                         progress.replanned(image, rest.leaders());
                         return leaders.move(rest.steps());
                     })

@@ -10,10 +10,10 @@ import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.MetadataListener;
-import io.leveret.node.cluster.peer.PeerAnswer;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.peer.PeerListener;
 import io.leveret.node.cluster.peer.PeerRequests;
+import io.leveret.node.cluster.peer.PeerResponse;
 import io.leveret.node.cluster.peer.PeerServiceId;
 import io.leveret.node.cluster.peer.PeerTransport;
 import io.leveret.node.cluster.raft.AppliedLog;
@@ -66,7 +66,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
     private final CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
     private final CompletableFuture<Set<NodeName>> outvoted = new CompletableFuture<>();
     private volatile @Nullable Worker worker;
-    private volatile Progress stored;
+    private volatile ProgressFile stored;
     private volatile boolean isUrgent = true;
 
     private final HistoryComparison comparison = new HistoryComparison();
@@ -104,7 +104,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
         this.data = data;
         this.clock = clock;
         wasEnabled = new FeatureFile(data).read().contains(Feature.DISK_RECOVERY.flag());
-        stored = Progress.read(data);
+        stored = ProgressFile.read(data);
         peers = new HashMap<>(stored.peers());
         unconfirmed = new ArrayList<>(stored.unconfirmed());
         own = new ProgressMark(store.boot(), 0);
@@ -235,7 +235,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
         }
         RecordWriter question = new RecordWriter();
         question.putFlag(!served.isEmpty());
-        Progress.write(question, entries);
+        ProgressFile.write(question, entries);
         isAsking = true;
         comparison.newRound();
         CompletableFuture.allOf(others.stream()
@@ -247,8 +247,8 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
                         inside(() -> ended(entries, served, comparison.verdict(store.localNode(), store.voters()))));
     }
 
-    private void answered(NodeName peer, PeerAnswer answer) {
-        if (answer instanceof PeerAnswer.Answered answered) {
+    private void answered(NodeName peer, PeerResponse answer) {
+        if (answer instanceof PeerResponse.Success answered) {
             RecordReader in = reader(answered.payload());
             peers.put(peer, ProgressMark.read(in));
             comparison.answered(peer, in.getConstant(AppliedEntry.Match.values()));
@@ -295,7 +295,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
         RecordReader in = reader(question);
         // The peer stops. A new mark tells each snapshot that was taken before.
         boolean isLast = in.getFlag();
-        List<AppliedEntry> theirs = Progress.entries(in);
+        List<AppliedEntry> theirs = ProgressFile.entries(in);
         CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
         inside(() -> {
             AppliedEntry.Match match = log.compare(theirs);
@@ -333,7 +333,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
     }
 
     private void save() throws IOException {
-        Progress now = new Progress(own, Map.copyOf(peers), List.copyOf(unconfirmed));
+        ProgressFile now = new ProgressFile(own, Map.copyOf(peers), List.copyOf(unconfirmed));
         if (!now.equals(stored)) {
             now.write(data);
             stored = now;

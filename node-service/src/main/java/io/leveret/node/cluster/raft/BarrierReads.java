@@ -20,7 +20,7 @@ final class BarrierReads {
     /** Longer than most writes with their fsync. Each further wait takes twice as long. */
     private static final long NUDGE_NANOS = Duration.ofMillis(10).toNanos();
 
-    private final RaftLink raft;
+    private final LocalRaftServer raft;
     private final long deadlineNanos;
     private final Runnable wake;
     private final Queue<Waiter> asked = new ConcurrentLinkedQueue<>();
@@ -31,7 +31,7 @@ final class BarrierReads {
     private long nudgeNanos;
     private volatile boolean isClosed;
 
-    BarrierReads(RaftLink raft, Duration deadline, Runnable wake) {
+    BarrierReads(LocalRaftServer raft, Duration deadline, Runnable wake) {
         this.raft = raft;
         this.deadlineNanos = deadline.toNanos();
         this.wake = wake;

@@ -25,7 +25,7 @@ public final class BootCheck {
             throws IOException {
         ClusterNode known = image.node(settings.files()
                 .newName()
-                .map(MemberFiles.NewName::from)
+                .map(MemberFiles.RenameRequest::from)
                 .filter(image::isMember)
                 .orElse(settings.node()));
         if (known == null || known.boot() < identity.boot()) {

@@ -6,11 +6,11 @@ import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.ForceBootReport;
-import io.leveret.node.cluster.metadata.ForceBootReport.Fate;
 import io.leveret.node.cluster.metadata.ForceBootReport.Line;
-import io.leveret.node.cluster.metadata.ImageBytes;
+import io.leveret.node.cluster.metadata.ForceBootReport.QueueOutcome;
+import io.leveret.node.cluster.metadata.FormatVersionCheck;
 import io.leveret.node.cluster.metadata.MajorityReport;
-import io.leveret.node.cluster.metadata.StoredFormat;
+import io.leveret.node.cluster.metadata.SnapshotCodec;
 import io.leveret.node.runtime.AtomicFile;
 import io.leveret.node.runtime.FileTree;
 import java.io.IOException;
@@ -91,8 +91,8 @@ public final class ForceBoot {
      */
     public static void returnTo(MajorityReport survivor, MetadataSettings settings, Map<Long, Long> held)
             throws IOException {
-        new ForceBootReport(MajorityReport.Copy.on(settings.node(), StoredLog.image(settings.log())).stream()
-                        .map(each -> new Line(each, Fate.MERGING, held.getOrDefault(each.replica(), 0L), 0))
+        new ForceBootReport(MajorityReport.ReplicaRef.on(settings.node(), StoredLog.image(settings.log())).stream()
+                        .map(each -> new Line(each, QueueOutcome.MERGING, held.getOrDefault(each.replica(), 0L), 0))
                         .toList())
                 .write(settings.folder());
         settings.files().giveUpLog(settings.group(settings.state().generation()));
@@ -108,17 +108,17 @@ public final class ForceBoot {
     public static ClusterImage begin(Path folder, ClusterImage image) throws IOException {
         Path file = FileTree.createFolders(folder.resolve(IMAGES)).resolve(image.generation() + ".image");
         if (!FileTree.exists(file)) {
-            new AtomicFile(file).write(ImageBytes.encode(image));
+            new AtomicFile(file).write(SnapshotCodec.encode(image));
         }
         return read(file);
     }
 
     /** The replicas that another node had at the forced starts of this one. */
-    public static List<MajorityReport.Copy> formerCopies(Path folder, NodeName node) throws IOException {
-        Set<MajorityReport.Copy> copies = new LinkedHashSet<>();
+    public static List<MajorityReport.ReplicaRef> formerCopies(Path folder, NodeName node) throws IOException {
+        Set<MajorityReport.ReplicaRef> copies = new LinkedHashSet<>();
         for (Path each : FileTree.list(folder.resolve(IMAGES))) {
             if (each.toString().endsWith(".image")) {
-                copies.addAll(MajorityReport.Copy.on(node, read(each)));
+                copies.addAll(MajorityReport.ReplicaRef.on(node, read(each)));
             }
         }
         return List.copyOf(copies);
@@ -131,9 +131,9 @@ public final class ForceBoot {
 
     private static ClusterImage read(Path file) throws IOException {
         try {
-            return ImageBytes.decode(Files.readAllBytes(file));
+            return SnapshotCodec.decode(Files.readAllBytes(file));
         } catch (CodecException e) {
-            StoredFormat.refuseIfUnknown(file, e);
+            FormatVersionCheck.refuseIfUnknown(file, e);
             throw new IOException(file + " is corrupt. Delete it", e);
         }
     }
@@ -175,7 +175,7 @@ public final class ForceBoot {
     static void voteAlone(MetadataSettings settings, Path group) throws IOException {
         LogEntryProto entry = lastVoters(group);
         RaftConfigurationProto voters = entry.getConfigurationEntry();
-        RaftPeerProto peer = RaftLink.peer(settings.self()).getRaftPeerProto();
+        RaftPeerProto peer = LocalRaftServer.peer(settings.self()).getRaftPeerProto();
         if (voters.getOldPeersCount() == 0
                 && voters.getPeersCount() == 1
                 && voters.getPeers(0).getId().equals(peer.getId())) {

@@ -2,7 +2,7 @@ package io.leveret.node.cluster.raft;
 
 import io.leveret.model.Causes;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.raft.MemberState.Entry;
+import io.leveret.node.cluster.raft.MemberState.JoinState;
 import io.leveret.node.cluster.raft.MemberState.Stage;
 import io.leveret.node.runtime.AtomicFile;
 import java.io.IOException;
@@ -47,7 +47,7 @@ final class GroupFormation {
 
     private final MetadataSettings settings;
     private final MemberFiles files;
-    private final RaftLink raft;
+    private final LocalRaftServer raft;
     private final Stage atStart;
     private volatile int generation;
     private boolean isBegun;
@@ -57,7 +57,7 @@ final class GroupFormation {
     private final Set<RaftPeerId> foreign = new HashSet<>();
     private List<String> lastSilent = List.of();
 
-    GroupFormation(MetadataSettings settings, MemberState state, RaftLink raft) {
+    GroupFormation(MetadataSettings settings, MemberState state, LocalRaftServer raft) {
         this.settings = settings;
         this.files = settings.files();
         this.raft = raft;
@@ -132,7 +132,7 @@ final class GroupFormation {
                             + settings.folder() + " of one node from a backup");
         } else if (!isUnknown && atStart == Stage.NEW) {
             LOG.info("no initial member has metadata: all of them form a new cluster");
-            begin(Entry.WITH_VOTERS);
+            begin(JoinState.WITH_VOTERS);
             isRecorded = true;
             isComplete = true;
         } else if (!silent.equals(lastSilent)) {
@@ -151,9 +151,9 @@ final class GroupFormation {
         }
     }
 
-    private void begin(Entry how) throws IOException {
+    private void begin(JoinState how) throws IOException {
         files.note(how);
-        raft.addGroup(how == Entry.WITH_VOTERS);
+        raft.addGroup(how == JoinState.WITH_VOTERS);
         AtomicFile.fsyncFolder(settings.folder());
         isBegun = true;
     }
@@ -171,7 +171,7 @@ final class GroupFormation {
      * start an election when the leader stops replicating to it, and then be told to leave.
      */
     private void beginEmpty() throws IOException {
-        Voters voters = awaitedVoters();
+        LeaderView voters = awaitedVoters();
         if (voters == null) {
             return;
         }
@@ -184,13 +184,13 @@ final class GroupFormation {
         }
         LOG.info("this node joins as a learner, and votes when it has caught up");
         raft.candidacy().learner(true);
-        begin(Entry.EMPTY);
+        begin(JoinState.EMPTY);
     }
 
     /** Only the leader's word counts: this node gets the log before it is a voter, and the attempt may still fail. */
     private void rejoin() throws IOException {
         if (!raft.isLeader()) {
-            Voters voters = awaitedVoters();
+            LeaderView voters = awaitedVoters();
             // Without a leader this node may have the longest log, so that only it can be elected.
             raft.candidacy().learner(voters != null);
             if (voters == null) {
@@ -210,7 +210,7 @@ final class GroupFormation {
     }
 
     /** This node with a former address or name. That voter goes first, or else one process could vote twice. */
-    private @Nullable RaftPeerId outdatedSelf(Voters voters) throws IOException {
+    private @Nullable RaftPeerId outdatedSelf(LeaderView voters) throws IOException {
         if (voters.hasElsewhere(raft.selfPeer())) {
             return raft.self();
         }
@@ -239,7 +239,7 @@ final class GroupFormation {
     void noteIfRecorded(ClusterImage image) {
         try {
             if (!isRecorded && image.isMember(settings.node())) {
-                files.note(Entry.JOINED);
+                files.note(JoinState.JOINED);
                 isRecorded = true;
             }
         } catch (IOException e) {
@@ -254,7 +254,7 @@ final class GroupFormation {
      * @return whether the leader says that this node is no member any more
      */
     boolean askLeader() {
-        Voters voters = voters();
+        LeaderView voters = voters();
         if (voters == null) {
             return false;
         }
@@ -272,7 +272,7 @@ final class GroupFormation {
     private void joinAgain(String why) {
         LOG.warn("this node rejoins the Raft group with its data, because {}", why);
         try {
-            files.note(Entry.EMPTY);
+            files.note(JoinState.EMPTY);
             isRecorded = false;
             isComplete = false;
         } catch (IOException e) {
@@ -282,7 +282,7 @@ final class GroupFormation {
 
     /** Asks the Raft leader to remove this node from the voters. Returns true when it is none any more. */
     boolean resign() {
-        Voters voters = voters();
+        LeaderView voters = voters();
         try {
             if (voters != null && voters.has(raft.self())) {
                 raft.peers().vote(voters.leader(), voters.current(), voters.without(raft.self()));
@@ -295,7 +295,7 @@ final class GroupFormation {
     }
 
     /** The Raft leader and the voters, according to the leader. */
-    private record Voters(RaftPeerId leader, List<RaftPeer> current) {
+    private record LeaderView(RaftPeerId leader, List<RaftPeer> current) {
         boolean has(RaftPeerId node) {
             return current.stream().anyMatch(each -> each.getId().equals(node));
         }
@@ -311,8 +311,8 @@ final class GroupFormation {
         }
     }
 
-    private @Nullable Voters awaitedVoters() {
-        Voters voters = voters();
+    private @Nullable LeaderView awaitedVoters() {
+        LeaderView voters = voters();
         if (voters == null && !isLeaderMissed) {
             LOG.info(
                     "this node can join when a majority of the cluster runs without it. If that will not happen, use force_boot on a node that has the data");
@@ -322,7 +322,7 @@ final class GroupFormation {
     }
 
     /** Looks for the leader, also among nodes that have joined since this one got its list. */
-    private @Nullable Voters voters() {
+    private @Nullable LeaderView voters() {
         Deque<RaftPeer> toAsk = new ArrayDeque<>(raft.others());
         toAsk.addAll(raft.members());
         Set<RaftPeerId> asked = new HashSet<>(Set.of(raft.self()));
@@ -332,7 +332,7 @@ final class GroupFormation {
             if (answer != null) {
                 List<RaftPeer> current = List.copyOf(answer.getGroup().getPeers());
                 if (answer.getRoleInfoProto().getRole() == RaftPeerRole.LEADER) {
-                    return new Voters(other.getId(), current);
+                    return new LeaderView(other.getId(), current);
                 }
                 toAsk.addAll(current);
             }
@@ -344,7 +344,7 @@ final class GroupFormation {
         try {
             return raft.peers().ask(peer);
         } catch (IOException e) {
-            if (String.valueOf(e.getMessage()).contains(RaftGuard.REFUSAL) && foreign.add(peer)) {
+            if (String.valueOf(e.getMessage()).contains(RaftAuthInterceptor.REFUSAL) && foreign.add(peer)) {
                 LOG.warn(
                         "{} belongs to another cluster than this node, or has a different cluster secret."
                                 + " Reset the one that is in the wrong cluster, and let it join",

@@ -6,10 +6,10 @@ import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.cluster.discovery.Roster;
+import io.leveret.node.cluster.metadata.FormatVersionCheck;
 import io.leveret.node.cluster.metadata.MajorityReport;
-import io.leveret.node.cluster.metadata.StoredFormat;
-import io.leveret.node.cluster.raft.MemberState.Entry;
-import io.leveret.node.cluster.raft.MemberState.Log;
+import io.leveret.node.cluster.raft.MemberState.JoinState;
+import io.leveret.node.cluster.raft.MemberState.LogState;
 import io.leveret.node.runtime.AtomicFile;
 import io.leveret.node.runtime.FileTree;
 import java.io.IOException;
@@ -47,7 +47,7 @@ public final class MemberFiles {
     private final Path entered;
     /** Release 0.3.0 does not start while this file exists. */
     private final Path outdated;
-    /** One level deeper than a log in use, so that neither Ratis nor {@link MetadataFolder} takes it for one. */
+    /** One level deeper than a log in use, so that neither Ratis nor {@link MetadataDirectory} takes it for one. */
     final Path formerLog;
 
     private final Path resetting;
@@ -69,19 +69,19 @@ public final class MemberFiles {
     }
 
     public static MemberFiles in(Path data) {
-        return new MemberFiles(MetadataFolder.in(data));
+        return new MemberFiles(MetadataDirectory.in(data));
     }
 
     /** @param groups the folder of the Raft group in each generation */
     MemberState state(IntFunction<Path> groups) throws IOException {
         // In this order, because a running node stores the generation of its cluster before it begins a log.
-        boolean hasLog = MetadataFolder.hasLog(folder);
+        boolean hasLog = MetadataDirectory.hasLog(folder);
         int own = generation();
-        Log log = hasLog ? Log.FOREIGN : Log.NONE;
+        LogState log = hasLog ? LogState.FOREIGN : LogState.NONE;
         if (FileTree.isFolder(groups.apply(own))) {
-            log = hasLog ? Log.OWN : Log.UNFORMATTED;
+            log = hasLog ? LogState.OWN : LogState.UNFORMATTED;
         } else if (own > 0 && FileTree.exists(StoredLog.configuration(groups.apply(own - 1)))) {
-            log = Log.PREVIOUS;
+            log = LogState.PREVIOUS;
         }
         List<String> order = lines(forced);
         List<NodeName> forgotten = order.indexOf(String.valueOf(own)) == 0
@@ -103,10 +103,10 @@ public final class MemberFiles {
     /** @param isJoining false: the node may be one of those that begin the log of a new cluster */
     public void enter(Roster cluster, boolean isJoining) throws IOException {
         if (isJoining) {
-            note(Entry.JOINING);
-        } else if (roster().isEmpty() && entry() == Entry.JOINING) {
+            note(JoinState.JOINING);
+        } else if (roster().isEmpty() && entry() == JoinState.JOINING) {
             // That of an interrupted join. The node would wait for ever for the cluster that it is about to found.
-            note(Entry.NONE);
+            note(JoinState.NONE);
         }
         store(cluster);
         noteLeft(cluster.clusterId(), false);
@@ -190,18 +190,18 @@ public final class MemberFiles {
         writeTexts(owner, user.node().value(), user.listener());
     }
 
-    /** The order to give a node another name: see {@link Renaming}. */
-    public record NewName(NodeName from, NodeName to) {}
+    /** The order to give a node another name: see {@link NodeRenamer}. */
+    public record RenameRequest(NodeName from, NodeName to) {}
 
-    public Optional<NewName> newName() throws IOException {
+    public Optional<RenameRequest> newName() throws IOException {
         try {
-            return read(renaming, in -> new NewName(new NodeName(in.getText()), new NodeName(in.getText())));
+            return read(renaming, in -> new RenameRequest(new NodeName(in.getText()), new NodeName(in.getText())));
         } catch (CodecException e) {
             throw new IOException(renaming + " is corrupt. Restore it from a backup, or reset the node", e);
         }
     }
 
-    void store(NewName order) throws IOException {
+    void store(RenameRequest order) throws IOException {
         writeTexts(renaming, order.from().value(), order.to().value());
     }
 
@@ -224,16 +224,16 @@ public final class MemberFiles {
         delete(resetting);
     }
 
-    private Entry entry() throws IOException {
+    private JoinState entry() throws IOException {
         String content = text(begun).orElse("");
-        return Stream.of(Entry.values())
+        return Stream.of(JoinState.values())
                 .filter(each -> content.equals(word(each)))
                 .findAny()
-                .orElse(Entry.NONE);
+                .orElse(JoinState.NONE);
     }
 
-    void note(Entry entry) throws IOException {
-        if (entry == Entry.NONE) {
+    void note(JoinState entry) throws IOException {
+        if (entry == JoinState.NONE) {
             delete(begun);
         } else {
             FileTree.createFolders(folder);
@@ -241,7 +241,7 @@ public final class MemberFiles {
         }
     }
 
-    private static String word(Entry entry) {
+    private static String word(JoinState entry) {
         return entry.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
@@ -278,7 +278,7 @@ public final class MemberFiles {
 
     /**
      * Makes the next start of a closed store join as a learner, so that it does not vote with this log. The node keeps its
-     * journal and its store id, and {@code Retention} merges its replicas.
+     * journal and its store id, and {@code ReplicaRetentionPolicy} merges its replicas.
      */
     public void giveUpLog(Path group) throws IOException {
         noteOutdated();
@@ -288,7 +288,7 @@ public final class MemberFiles {
             move(group, formerLog);
         }
         // Last, because beside a log this word would make a learner a voter.
-        note(Entry.JOINING);
+        note(JoinState.JOINING);
     }
 
     /** For a forced start of a node that has not caught up. A part of the new log would not name all its queues. */
@@ -308,7 +308,7 @@ public final class MemberFiles {
     }
 
     /** The first boot of this node in a generation. A cluster that does not know this boot has another history. */
-    private record Entered(long generation, long boot) {}
+    private record FirstBoot(long generation, long boot) {}
 
     /** The cluster has recorded this boot. Called at each start, before the node serves clients. */
     public void recorded(long boot) throws IOException {
@@ -326,9 +326,9 @@ public final class MemberFiles {
         return cluster.storeId() != null && cluster.boot() < entered().boot();
     }
 
-    private Entered entered() throws IOException {
+    private FirstBoot entered() throws IOException {
         try {
-            return read(entered, in -> new Entered(in.getVar(), in.getVar())).orElse(new Entered(0, 0));
+            return read(entered, in -> new FirstBoot(in.getVar(), in.getVar())).orElse(new FirstBoot(0, 0));
         } catch (CodecException e) {
             throw new IOException(entered + " is corrupt. Delete it, unless several nodes were forced to start", e);
         }
@@ -367,7 +367,7 @@ public final class MemberFiles {
                 return new Roster(clusterId, members);
             });
         } catch (IllegalArgumentException e) {
-            StoredFormat.refuseIfUnknown(file, e);
+            FormatVersionCheck.refuseIfUnknown(file, e);
             throw new IOException("the file " + file + " is corrupt (" + e.getMessage()
                     + "). Copy it from another node of the cluster");
         }

@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 public record MemberState(
         boolean isResetting,
         int generation,
-        Log log,
-        Entry entry,
+        LogState log,
+        JoinState entry,
         boolean hasFormerLog,
         boolean isOutdated,
         @Nullable List<NodeName> forced) {
 
     /** The Raft log in the folder. */
-    public enum Log {
+    public enum LogState {
         NONE,
         /** Ratis has created the folder of the group, and nothing in it. */
         UNFORMATTED,
@@ -35,7 +35,7 @@ public record MemberState(
     }
 
     /** How the node came into the Raft group. The file has these names, in lower case and with spaces. */
-    public enum Entry {
+    public enum JoinState {
         NONE,
         WITH_VOTERS,
         JOINING,
@@ -70,22 +70,22 @@ public record MemberState(
         if (isResetting) {
             return Stage.RESETTING;
         }
-        if (log == Log.OWN || log == Log.UNFORMATTED) {
-            return entry == Entry.EMPTY ? Stage.LEARNER : Stage.VOTER;
+        if (log == LogState.OWN || log == LogState.UNFORMATTED) {
+            return entry == JoinState.EMPTY ? Stage.LEARNER : Stage.VOTER;
         }
-        if (log == Log.PREVIOUS || (forced != null && hasFormerLog)) {
+        if (log == LogState.PREVIOUS || (forced != null && hasFormerLog)) {
             return Stage.FORCING;
         }
-        if (log == Log.FOREIGN) {
+        if (log == LogState.FOREIGN) {
             return Stage.FOREIGN;
         }
-        if (entry == Entry.LOST) {
+        if (entry == JoinState.LOST) {
             return Stage.LOST;
         }
         if (hasFormerLog) {
             return Stage.RETURNING;
         }
-        return entry == Entry.JOINING || entry == Entry.EMPTY ? Stage.JOINING : Stage.NEW;
+        return entry == JoinState.JOINING || entry == JoinState.EMPTY ? Stage.JOINING : Stage.NEW;
     }
 
     /** Whether the peers must be asked before the log votes. A node that still joins need not be known to anybody. */
@@ -95,17 +95,17 @@ public record MemberState(
 
     /** Whether the node has begun a Raft log, in any cluster. */
     public boolean hasLog() {
-        return !isResetting && log != Log.NONE && log != Log.UNFORMATTED;
+        return !isResetting && log != LogState.NONE && log != LogState.UNFORMATTED;
     }
 
     /** The generation in the name of the log's folder. */
     int logGeneration() {
-        return log == Log.PREVIOUS ? generation - 1 : generation;
+        return log == LogState.PREVIOUS ? generation - 1 : generation;
     }
 
     /** Whether the node has messages, and waits for the metadata that describes them. */
     public boolean awaitsLog() {
-        return !isResetting && !hasLog() && (entry == Entry.LOST || hasFormerLog);
+        return !isResetting && !hasLog() && (entry == JoinState.LOST || hasFormerLog);
     }
 
     /** Whether the replicas of this node may differ from what the metadata of its cluster says of them. */

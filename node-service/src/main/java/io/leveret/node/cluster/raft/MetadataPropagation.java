@@ -2,7 +2,7 @@ package io.leveret.node.cluster.raft;
 
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.LogPoint;
+import io.leveret.node.cluster.metadata.LogPosition;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -21,7 +21,7 @@ public interface MetadataPropagation {
     CompletionStage<?> whenPropagated();
 
     /** Tells the other nodes that an entry is committed, without waiting for them. */
-    void announce(LogPoint entry);
+    void announce(LogPosition entry);
 
     /** For a store without links to other nodes. */
     record Local(Supplier<ClusterImage> image) implements MetadataPropagation {
@@ -41,6 +41,6 @@ public interface MetadataPropagation {
         }
 
         @Override
-        public void announce(LogPoint entry) {}
+        public void announce(LogPosition entry) {}
     }
 }

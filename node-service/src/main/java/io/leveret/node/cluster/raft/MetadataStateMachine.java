@@ -6,10 +6,10 @@ import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.CommandCodec;
 import io.leveret.node.cluster.metadata.CommandCodec.Proposal;
-import io.leveret.node.cluster.metadata.ImageBytes;
-import io.leveret.node.cluster.metadata.LogPoint;
-import io.leveret.node.cluster.metadata.OpId;
-import io.leveret.node.cluster.metadata.StoredFormat;
+import io.leveret.node.cluster.metadata.FormatVersionCheck;
+import io.leveret.node.cluster.metadata.LogPosition;
+import io.leveret.node.cluster.metadata.ProposalId;
+import io.leveret.node.cluster.metadata.SnapshotCodec;
 import io.leveret.node.runtime.AtomicFile;
 import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.FileTree;
@@ -57,14 +57,14 @@ import org.slf4j.LoggerFactory;
  */
 final class MetadataStateMachine extends BaseStateMachine {
     /** Hears of changes of the image, on the applying thread. */
-    interface Applier {
+    interface Listener {
         /** @return answers the proposer; it runs when the whole entry is applied */
-        Runnable applied(LogPoint entry, OpId op, Outcome outcome, ClusterDelta delta, ClusterImage image);
+        Runnable applied(LogPosition entry, ProposalId op, Outcome outcome, ClusterDelta delta, ClusterImage image);
 
         /** All commands of this entry are applied. */
-        void reached(LogPoint entry);
+        void reached(LogPosition entry);
 
-        void reloaded(LogPoint at, ClusterImage image);
+        void reloaded(LogPosition at, ClusterImage image);
 
         /** Ratis ended this node's membership in the group without a request. */
         void closedByItself();
@@ -76,13 +76,13 @@ final class MetadataStateMachine extends BaseStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataStateMachine.class);
 
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
-    private final Applier applier;
+    private final Listener applier;
     private final FaultHandler faults;
     private volatile ClusterImage image = ClusterImage.EMPTY;
     private volatile boolean hasSnapshot;
     private volatile @Nullable RaftStorageDirectory folders;
 
-    MetadataStateMachine(Applier applier, FaultHandler faults) {
+    MetadataStateMachine(Listener applier, FaultHandler faults) {
         this.applier = applier;
         this.faults = faults;
     }
@@ -142,9 +142,9 @@ final class MetadataStateMachine extends BaseStateMachine {
         hasSnapshot = true;
         Path path = snapshot.getFile().getPath();
         try {
-            image = ImageBytes.decode(Files.readAllBytes(path));
+            image = SnapshotCodec.decode(Files.readAllBytes(path));
         } catch (CodecException e) {
-            StoredFormat.refuseIfUnknown(path, e);
+            FormatVersionCheck.refuseIfUnknown(path, e);
             throw new IOException("the metadata snapshot " + path + " is corrupt", e);
         }
 
@@ -201,7 +201,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         }
         Path path =
                 storage.getSnapshotFile(applied.getTerm(), applied.getIndex()).toPath();
-        new AtomicFile(path).write(ImageBytes.encode(image));
+        new AtomicFile(path).write(SnapshotCodec.encode(image));
         MD5Hash digest = MD5FileUtil.computeAndSaveMd5ForFile(path.toFile());
         storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(path, digest), applied));
         hasSnapshot = true;
@@ -229,7 +229,7 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     private CompletableFuture<Message> apply(TermIndex at, ByteString data) {
         if (data.isEmpty()) {
-            // A caller waits for the entry before this one: see RaftLink.nudge.
+            // A caller waits for the entry before this one: see LocalRaftServer.nudge.
             updateLastAppliedTermIndex(at);
             return CompletableFuture.completedFuture(Message.EMPTY);
         }
@@ -256,8 +256,8 @@ final class MetadataStateMachine extends BaseStateMachine {
                 Message.valueOf(ByteString.copyFrom(point(at).bytes())));
     }
 
-    private LogPoint point(TermIndex at) {
-        return new LogPoint(image.generation(), at.getTerm(), at.getIndex());
+    private LogPosition point(TermIndex at) {
+        return new LogPosition(image.generation(), at.getTerm(), at.getIndex());
     }
 
     /** A barrier. When Ratis calls this, the node has applied everything that was agreed before the question. */

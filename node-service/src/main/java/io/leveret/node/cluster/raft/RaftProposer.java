@@ -11,9 +11,9 @@ import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterImage.ClientResults;
 import io.leveret.node.cluster.metadata.CommandCodec;
 import io.leveret.node.cluster.metadata.CommandCodec.Proposal;
-import io.leveret.node.cluster.metadata.LogPoint;
+import io.leveret.node.cluster.metadata.LogPosition;
 import io.leveret.node.cluster.metadata.NodeIdentity;
-import io.leveret.node.cluster.metadata.OpId;
+import io.leveret.node.cluster.metadata.ProposalId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,14 +62,14 @@ final class RaftProposer {
 
     private final NodeName node;
     private final NodeIdentity identity;
-    private final RaftCalls raft;
+    private final RaftOperations raft;
     private final long deadlineNanos;
-    private final BiConsumer<ClusterCommand, LogPoint> catchUp;
-    private final Queue<Pending> waiting = new ConcurrentLinkedQueue<>();
+    private final BiConsumer<ClusterCommand, LogPosition> catchUp;
+    private final Queue<PendingProposal> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waitingCount = new AtomicInteger();
-    private final ConcurrentSkipListMap<Long, Pending> underWay = new ConcurrentSkipListMap<>();
+    private final ConcurrentSkipListMap<Long, PendingProposal> underWay = new ConcurrentSkipListMap<>();
     /** The proposals of the last entry that was sent. */
-    private List<Pending> lastSent = List.of();
+    private List<PendingProposal> lastSent = List.of();
 
     private long holdUntil;
     private long lastNumber;
@@ -79,9 +79,9 @@ final class RaftProposer {
     RaftProposer(
             NodeName node,
             NodeIdentity identity,
-            RaftCalls raft,
+            RaftOperations raft,
             Duration deadline,
-            BiConsumer<ClusterCommand, LogPoint> catchUp) {
+            BiConsumer<ClusterCommand, LogPosition> catchUp) {
         this.node = node;
         this.identity = identity;
         this.raft = raft;
@@ -90,7 +90,7 @@ final class RaftProposer {
     }
 
     /** A proposal without an answer. Fields without a comment belong to the worker. */
-    private static final class Pending {
+    private static final class PendingProposal {
         final ClusterCommand command;
         final String author;
         final CompletableFuture<Outcome> answer = new CompletableFuture<>();
@@ -99,7 +99,7 @@ final class RaftProposer {
         /** Written by the thread that receives the reply of an attempt. */
         volatile long nextAttempt;
 
-        Pending(ClusterCommand command, String author, long deadline) {
+        PendingProposal(ClusterCommand command, String author, long deadline) {
             this.command = command;
             this.author = author;
             this.deadline = deadline;
@@ -107,7 +107,7 @@ final class RaftProposer {
     }
 
     CompletableFuture<Outcome> propose(ClusterCommand command, String author, long now) {
-        Pending pending = new Pending(command, author, now + deadlineNanos);
+        PendingProposal pending = new PendingProposal(command, author, now + deadlineNanos);
         if (waitingCount.incrementAndGet() > WAITING_MAX) {
             waitingCount.decrementAndGet();
             pending.answer.completeExceptionally(
@@ -131,19 +131,19 @@ final class RaftProposer {
             return holdUntil - now;
         }
         while (underWay.size() < UNDER_WAY_MAX) {
-            Pending next = waiting.poll();
+            PendingProposal next = waiting.poll();
             if (next == null) {
                 break;
             }
             waitingCount.decrementAndGet();
             long number = ++lastNumber;
             // One look at the map: the thread that applies the log may remove the last entry at any moment.
-            Map.Entry<Long, Pending> oldest = underWay.firstEntry();
+            Map.Entry<Long, PendingProposal> oldest = underWay.firstEntry();
             long floor = oldest == null ? number : oldest.getKey();
-            OpId op = new OpId(node, identity.storeId(), identity.boot(), number, floor);
+            ProposalId op = new ProposalId(node, identity.storeId(), identity.boot(), number, floor);
             begin(next, op);
         }
-        List<Pending> due = new ArrayList<>();
+        List<PendingProposal> due = new ArrayList<>();
         underWay.forEach((number, pending) -> {
             if (pending.deadline - now <= 0) {
                 underWay.remove(number);
@@ -174,7 +174,7 @@ final class RaftProposer {
         underWay.values().forEach(each -> each.nextAttempt = now);
     }
 
-    private void begin(Pending pending, OpId op) {
+    private void begin(PendingProposal pending, ProposalId op) {
         byte[] bytes;
         try {
             bytes = CommandCodec.encodeReadable(new Proposal(op, pending.command));
@@ -194,7 +194,7 @@ final class RaftProposer {
     }
 
     /** Proposals that wait together share an entry, which costs much more than a command in it. */
-    private void attemptInGroups(List<Pending> due, long now) {
+    private void attemptInGroups(List<PendingProposal> due, long now) {
         int from = 0;
         int bytes = 0;
         for (int i = 0; i < due.size(); i++) {
@@ -207,7 +207,7 @@ final class RaftProposer {
         }
     }
 
-    private void attempt(List<Pending> group, long now) {
+    private void attempt(List<PendingProposal> group, long now) {
         RaftPeerId leader = raft.leader();
         group.forEach(each -> each.nextAttempt = now + (leader == null ? RETRY_NANOS : ATTEMPT_NANOS));
         if (leader != null) {
@@ -218,14 +218,14 @@ final class RaftProposer {
         }
     }
 
-    private void answered(Pending pending, @Nullable RaftClientReply reply, long sentAt) {
+    private void answered(PendingProposal pending, @Nullable RaftClientReply reply, long sentAt) {
         boolean isAgreed = reply != null && reply.isSuccess();
         // A successful reply needs no action, because the answer comes from this node's own log.
         pending.nextAttempt = isAgreed ? pending.deadline : sentAt + RETRY_NANOS;
         if (reply != null && isAgreed && !pending.answer.isDone() && !raft.isLeader()) {
             catchUp.accept(
                     pending.command,
-                    LogPoint.read(reply.getMessage().getContent().asReadOnlyByteBuffer()));
+                    LogPosition.read(reply.getMessage().getContent().asReadOnlyByteBuffer()));
         }
     }
 
@@ -234,18 +234,18 @@ final class RaftProposer {
      * deadline the author is forgotten.
      */
     @Nullable
-    String author(OpId op) {
+    String author(ProposalId op) {
         if (!isOurs(op.node(), op.boot(), op.storeId())) {
             return null;
         }
-        Pending pending = underWay.get(op.number());
+        PendingProposal pending = underWay.get(op.number());
         return pending == null ? Definitions.BY_ITSELF : pending.author;
     }
 
     /** A proposal took effect on this node. Returns whether somebody waited for it here. */
-    boolean applied(OpId op, Outcome outcome) {
+    boolean applied(ProposalId op, Outcome outcome) {
         if (isOurs(op.node(), op.boot(), op.storeId())) {
-            Pending pending = underWay.remove(op.number());
+            PendingProposal pending = underWay.remove(op.number());
             if (pending != null) {
                 pending.answer.complete(outcome);
                 return true;
@@ -280,13 +280,13 @@ final class RaftProposer {
     }
 
     private void refuseWaiting() {
-        for (Pending pending = waiting.poll(); pending != null; pending = waiting.poll()) {
+        for (PendingProposal pending = waiting.poll(); pending != null; pending = waiting.poll()) {
             waitingCount.decrementAndGet();
             refuse(pending);
         }
     }
 
-    private static void refuse(Pending pending) {
+    private static void refuse(PendingProposal pending) {
         pending.answer.completeExceptionally(new DefinitionsUnavailableException("this node is stopping"));
     }
 }

@@ -7,20 +7,20 @@ import io.leveret.node.broker.definitions.DefinitionsDelta;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.DefinitionsListener;
 import io.leveret.node.broker.definitions.Outcome;
-import io.leveret.node.cluster.metadata.ChangeProposals;
+import io.leveret.node.cluster.metadata.ChangeProposer;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
-import io.leveret.node.cluster.metadata.ContainedListener;
 import io.leveret.node.cluster.metadata.DefinitionLimits;
-import io.leveret.node.cluster.metadata.LogPoint;
+import io.leveret.node.cluster.metadata.IsolatingListener;
+import io.leveret.node.cluster.metadata.LogPosition;
 import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.node.cluster.metadata.MetadataListener;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.NodeIdentity;
-import io.leveret.node.cluster.metadata.OpId;
-import io.leveret.node.cluster.metadata.ReplicaChoice;
+import io.leveret.node.cluster.metadata.ProposalId;
+import io.leveret.node.cluster.metadata.ReplicaSelector;
 import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.FileTree;
 import io.leveret.node.runtime.NodeClock;
@@ -60,30 +60,30 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
 
     private final MetadataSettings settings;
     private final NodeIdentity identity;
-    private final ChangeProposals placing;
+    private final ChangeProposer placing;
     private final NodeClock clock;
     private final FaultHandler faults;
     /** Written by the applying thread. */
     private volatile ClusterImage image = ClusterImage.EMPTY;
 
-    private volatile LogPoint definitionsVersion = new LogPoint(0, 0, -1);
+    private volatile LogPosition definitionsVersion = new LogPosition(0, 0, -1);
 
     private final List<MetadataListener> earlyListeners = new CopyOnWriteArrayList<>();
     private final List<MetadataListener> listeners = new CopyOnWriteArrayList<>();
 
     private final CompletableFuture<@Nullable Void> started = new CompletableFuture<>();
-    private final KnownCommits commits = new KnownCommits(this::wake);
-    private final RaftLink raft;
+    private final FollowerCommitAdvancer commits = new FollowerCommitAdvancer(this::wake);
+    private final LocalRaftServer raft;
     private final GroupFormation formation;
     private final RaftProposer proposer;
     private final BarrierReads reads;
-    private final MajorityKeeper majority;
+    private final MajorityMonitor majority;
     private volatile @Nullable Worker worker;
 
-    private final RaftUpkeep upkeep;
+    private final RaftMaintenance upkeep;
     private final VoterRemoval removal;
     private final Queue<NodeName> reachable = new ConcurrentLinkedQueue<>();
-    private final ElectionWatch elections;
+    private final ElectionTrigger elections;
     private final List<Runnable> electionListeners = new CopyOnWriteArrayList<>();
     private final AtomicBoolean isElected = new AtomicBoolean();
     private volatile MetadataPropagation propagation = new MetadataPropagation.Local(this::cluster);
@@ -99,13 +99,13 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     public RatisMetadataStore(
             MetadataSettings settings,
             NodeIdentity identity,
-            ReplicaChoice choice,
+            ReplicaSelector choice,
             NodeClock clock,
             FaultHandler faults)
             throws IOException {
         this.settings = settings;
         this.identity = identity;
-        this.placing = new ChangeProposals(this, choice, this::propose);
+        this.placing = new ChangeProposer(this, choice, this::propose);
         this.clock = clock;
 
         this.faults = faults;
@@ -113,18 +113,21 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         FileTree.createFolders(settings.folder());
 
         ForceBoot.finish(settings);
-        MetadataFolder.refuseForeign(settings);
-        DamagedMetadata.setAside(settings, identity.boot());
+        MetadataDirectory.refuseForeign(settings);
+        MetadataCorruptionCheck.setAside(settings, identity.boot());
         MemberState state = settings.state();
-        this.raft = new RaftLink(
-                settings, state, group -> new MetadataStateMachine(new Applying(), faults), commits::written);
-        this.upkeep = new RaftUpkeep(raft, settings.snapshotEntries(), clock.nanoTime());
-        this.elections = new ElectionWatch(raft, settings, this::wake, clock.nanoTime());
+        this.raft = new LocalRaftServer(
+                settings,
+                state,
+                group -> new MetadataStateMachine(new StateMachineCallbacks(), faults),
+                commits::written);
+        this.upkeep = new RaftMaintenance(raft, settings.snapshotEntries(), clock.nanoTime());
+        this.elections = new ElectionTrigger(raft, settings, this::wake, clock.nanoTime());
         this.formation = new GroupFormation(settings, state, raft);
         this.proposer = new RaftProposer(settings.node(), identity, raft, settings.proposalDeadline(), this::catchUp);
         this.reads = new BarrierReads(raft, settings.proposalDeadline(), this::wake);
-        this.majority = new MajorityKeeper(
-                raft, reads, new MajorityWatch(settings.pauseAfter(), clock.nanoTime()), this::caughtUp);
+        this.majority = new MajorityMonitor(
+                raft, reads, new MajorityState(settings.pauseAfter(), clock.nanoTime()), this::caughtUp);
     }
 
     /**
@@ -273,9 +276,10 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
      * The callbacks of the state machine, on the applying thread. Listeners run before answers, so a caller with an
      * answer sees its effect.
      */
-    private final class Applying implements MetadataStateMachine.Applier {
+    private final class StateMachineCallbacks implements MetadataStateMachine.Listener {
         @Override
-        public Runnable applied(LogPoint entry, OpId op, Outcome outcome, ClusterDelta delta, ClusterImage next) {
+        public Runnable applied(
+                LogPosition entry, ProposalId op, Outcome outcome, ClusterDelta delta, ClusterImage next) {
             DefinitionsImage before = image.definitions();
             ClusterNode own = image.node(settings.node());
             if (own != null && own.boot() == identity.boot() && !next.isMember(own.name())) {
@@ -311,12 +315,12 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         }
 
         @Override
-        public void reached(LogPoint entry) {
+        public void reached(LogPosition entry) {
             commits.applied(entry);
         }
 
         @Override
-        public void reloaded(LogPoint at, ClusterImage next) {
+        public void reloaded(LogPosition at, ClusterImage next) {
             definitionsVersion = at;
             show(ClusterDelta.RELOAD, next);
             commits.applied(at);
@@ -352,7 +356,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     }
 
     /** A barrier makes the Raft leader tell all followers of a commit. Of definitions they hear by {@link #whenPropagated}. */
-    private void catchUp(ClusterCommand command, LogPoint point) {
+    private void catchUp(ClusterCommand command, LogPosition point) {
         reach(point);
         if (!(command instanceof ClusterCommand.Define || command instanceof ClusterCommand.Declare)) {
             clusterUpToDate();
@@ -360,12 +364,12 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     }
 
     /** The last entry that this node has applied. Any thread. */
-    public LogPoint applied() {
+    public LogPosition applied() {
         return commits.applied();
     }
 
     /** The last entry that changed the definitions. It is updated before the change becomes visible. Any thread. */
-    public LogPoint definitionsVersion() {
+    public LogPosition definitionsVersion() {
         return definitionsVersion;
     }
 
@@ -375,7 +379,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     }
 
     /** Completes when this node has applied an entry that another node has applied; fails without a majority. Any thread. */
-    public CompletionStage<?> reach(LogPoint point) {
+    public CompletionStage<?> reach(LogPosition point) {
         return commits.reach(point, clock.nanoTime());
     }
 
@@ -451,17 +455,17 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
 
     @Override
     public void addListener(MetadataListener listener) {
-        listeners.add(new ContainedListener(listener));
+        listeners.add(new IsolatingListener(listener));
     }
 
     @Override
     public void addEarlyListener(MetadataListener listener) {
-        earlyListeners.add(new ContainedListener(listener));
+        earlyListeners.add(new IsolatingListener(listener));
     }
 
     @Override
     public void addListener(DefinitionsListener listener) {
-        listeners.add(new ContainedListener((delta, next) -> {
+        listeners.add(new IsolatingListener((delta, next) -> {
             DefinitionsDelta definitions = delta.definitions();
             if (!definitions.equals(DefinitionsDelta.NONE)) {
                 listener.changed(definitions, next.definitions());
@@ -526,7 +530,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     }
 
     /** The connection to Raft. */
-    RaftLink raft() {
+    LocalRaftServer raft() {
         return raft;
     }
 

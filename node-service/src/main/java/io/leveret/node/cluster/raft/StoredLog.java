@@ -4,9 +4,9 @@ import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.CommandCodec;
-import io.leveret.node.cluster.metadata.ImageBytes;
+import io.leveret.node.cluster.metadata.FormatVersionCheck;
 import io.leveret.node.cluster.metadata.MetadataListener;
-import io.leveret.node.cluster.metadata.StoredFormat;
+import io.leveret.node.cluster.metadata.SnapshotCodec;
 import io.leveret.node.runtime.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,7 +41,7 @@ final class StoredLog {
         long covered = snapshot == null ? -1 : index(snapshot);
         try {
             ClusterImage[] image = {
-                snapshot == null ? ClusterImage.EMPTY : ImageBytes.decode(Files.readAllBytes(snapshot))
+                snapshot == null ? ClusterImage.EMPTY : SnapshotCodec.decode(Files.readAllBytes(snapshot))
             };
             listener.changed(ClusterDelta.RELOAD, image[0]);
             forEach(group, entry -> {
@@ -57,7 +57,7 @@ final class StoredLog {
             });
             return image[0];
         } catch (CodecException e) {
-            StoredFormat.refuseIfUnknown(group, e);
+            FormatVersionCheck.refuseIfUnknown(group, e);
             throw new IOException("the metadata in " + group + " is corrupt: " + e.getMessage(), e);
         }
     }
@@ -105,7 +105,7 @@ final class StoredLog {
                 .filter(each -> index(each) >= 0)
                 .min(Comparator.comparingLong(StoredLog::index));
         try {
-            return file.isEmpty() ? ClusterImage.EMPTY : ImageBytes.decode(Files.readAllBytes(file.get()));
+            return file.isEmpty() ? ClusterImage.EMPTY : SnapshotCodec.decode(Files.readAllBytes(file.get()));
         } catch (CodecException e) {
             return ClusterImage.EMPTY;
         }

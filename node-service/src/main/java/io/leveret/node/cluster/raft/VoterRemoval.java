@@ -108,7 +108,7 @@ public final class VoterRemoval {
     }
 
     /** On the worker of the store. May take some seconds. */
-    void step(RaftLink raft, GroupFormation formation, ClusterImage image, boolean hasMajority, long now) {
+    void step(LocalRaftServer raft, GroupFormation formation, ClusterImage image, boolean hasMajority, long now) {
         if (removed.isDone()) {
             return;
         }
@@ -150,7 +150,7 @@ public final class VoterRemoval {
     }
 
     /** A forgotten node that answers is leaving by itself, or has joined again and will soon say that it is up. */
-    private void strikeOutOne(RaftLink raft, ClusterImage image, long now) {
+    private void strikeOutOne(LocalRaftServer raft, ClusterImage image, long now) {
         for (RaftPeer each : raft.members()) {
             RaftPeerId voter = each.getId();
             NodeName node = new NodeName(voter.toString());

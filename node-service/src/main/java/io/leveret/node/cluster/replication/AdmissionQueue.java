@@ -4,6 +4,8 @@ import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.MirrorSession;
 import io.leveret.node.cluster.replication.core.OriginMessage;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
+import io.leveret.node.cluster.replication.flow.AdmissionScheduler;
+import io.leveret.node.cluster.replication.flow.InFlightBatches;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +31,7 @@ final class AdmissionQueue {
     private static final class Target {
         final int node;
         final AdmissionScheduler.Window window;
-        final InFlight inFlight = new InFlight();
+        final InFlightBatches inFlight = new InFlightBatches();
 
         /** The last result of {@link AdmissionScheduler#storedWhileContended}, and since when it is the same. */
         long storedBytes = -1;
@@ -42,7 +44,7 @@ final class AdmissionQueue {
         }
     }
 
-    private final ReplicaParts replica;
+    private final ReplicaComponents replica;
     private final LeaderCore core;
     private final AdmissionScheduler scheduler;
     private final Consumer<OriginMessage.ToLeader> leader;
@@ -74,7 +76,10 @@ final class AdmissionQueue {
      * @param throttle true while the queue wants no publishes; the end of a batch must follow when that changes
      */
     AdmissionQueue(
-            ReplicaParts replica, LeaderCore core, Consumer<OriginMessage.ToLeader> leader, BooleanSupplier throttle) {
+            ReplicaComponents replica,
+            LeaderCore core,
+            Consumer<OriginMessage.ToLeader> leader,
+            BooleanSupplier throttle) {
         this.throttle = throttle;
         this.replica = replica;
         this.core = core;
@@ -154,7 +159,7 @@ final class AdmissionQueue {
 
     private void sealBatch() {
         if (batchBytes > 0) {
-            InFlight.Batch batch = new InFlight.Batch(core.state().end(), batchBytes, hasPersistent);
+            InFlightBatches.Batch batch = new InFlightBatches.Batch(core.state().end(), batchBytes, hasPersistent);
             targets.forEach(each -> each.inFlight.add(batch));
             batchBytes = 0;
             hasPersistent = false;

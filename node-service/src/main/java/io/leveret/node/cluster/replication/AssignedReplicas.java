@@ -6,12 +6,12 @@ import io.leveret.model.VhostName;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.PolicyMatcher;
-import io.leveret.node.broker.definitions.PolicyMatchers;
+import io.leveret.node.broker.definitions.PolicyMatcherCache;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
-import io.leveret.node.cluster.metadata.Retention;
+import io.leveret.node.cluster.metadata.ReplicaRetentionPolicy;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
 import io.leveret.node.cluster.replication.core.ReplicaState;
 import java.util.HashMap;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Opens, configures and closes the replicas that the metadata assigns to this node, and tells each replica its
- * placement. To close a replica deletes it, so it gets only images for which {@link Retention#mayDeleteUnassigned} holds.
+ * placement. To close a replica deletes it, so it gets only images for which {@link ReplicaRetentionPolicy#mayDeleteUnassigned} holds.
  * Owned by one executor, which applies the metadata in the order of its log.
  */
 final class AssignedReplicas {
@@ -32,9 +32,9 @@ final class AssignedReplicas {
     private final NodeName self;
     private final ReplicaContext context;
     private final ReplicaRegistry replicas;
-    private final EarlyHellos early;
+    private final EarlyHelloBuffer early;
     private final List<ReplicaLoop> loops;
-    private final PolicyMatchers policies = new PolicyMatchers(LOG::warn);
+    private final PolicyMatcherCache policies = new PolicyMatcherCache(LOG::warn);
     /** Replicas that were read back from the journal and are not open yet, by generation. */
     private final Map<Long, ReplicaState> recovered = new HashMap<>();
 
@@ -45,7 +45,8 @@ final class AssignedReplicas {
     /** The majority of a quorum queue depends on it. */
     private int dataNodes;
 
-    AssignedReplicas(ReplicaContext context, ReplicaRegistry replicas, EarlyHellos early, List<ReplicaLoop> loops) {
+    AssignedReplicas(
+            ReplicaContext context, ReplicaRegistry replicas, EarlyHelloBuffer early, List<ReplicaLoop> loops) {
         this.early = early;
         this.self = context.store.localNode();
         this.context = context;
@@ -77,7 +78,7 @@ final class AssignedReplicas {
             reload(image);
             return;
         }
-        ReplicaSets sets = new ReplicaSets(image);
+        ReplicaSetFactory sets = new ReplicaSetFactory(image);
         if (!delta.nodes().isEmpty()) {
             context.numbers(NodeNumbers.of(image));
             // Every leader needs the boots of all nodes: what a former boot published is never sent again.
@@ -105,12 +106,12 @@ final class AssignedReplicas {
     private void reload(ClusterImage image) {
         dataNodes = image.dataNodeCount();
         context.numbers(NodeNumbers.of(image));
-        placeAll(new ReplicaSets(image), image);
+        placeAll(new ReplicaSetFactory(image), image);
         replicas.all().forEach(each -> configure(each.name(), image));
         configured = image.definitions();
     }
 
-    private void placeAll(ReplicaSets sets, ClusterImage image) {
+    private void placeAll(ReplicaSetFactory sets, ClusterImage image) {
         for (LocalReplica each : replicas.all()) {
             if (image.placement(each.incarnation()) == null) {
                 close(each, true);
@@ -119,7 +120,8 @@ final class AssignedReplicas {
         image.placements().values().forEach(each -> place(each.incarnation(), each, sets, image));
     }
 
-    private void place(long incarnation, @Nullable QueuePlacement placement, ReplicaSets sets, ClusterImage image) {
+    private void place(
+            long incarnation, @Nullable QueuePlacement placement, ReplicaSetFactory sets, ClusterImage image) {
         Replica assigned = placement == null ? null : placement.replica(self);
         LocalReplica replica = replicas.find(incarnation);
         if (replica != null && (assigned == null || replica.generation() != assigned.generation())) {
@@ -150,7 +152,7 @@ final class AssignedReplicas {
         long incarnation = placement.incarnation();
         ReplicaState found = recovered.remove(assigned.generation());
         LocalReplica replica = new LocalReplica(
-                new LocalReplica.Content(
+                new LocalReplica.InitialState(
                         placement.queue(),
                         incarnation,
                         assigned.generation(),

@@ -1,6 +1,6 @@
 package io.leveret.node.cluster.replication;
 
-import io.leveret.node.cluster.replication.core.QueueMode;
+import io.leveret.node.cluster.replication.core.copy.QueueMode;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.concurrent.TimeUnit;

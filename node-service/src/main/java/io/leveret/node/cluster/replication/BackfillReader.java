@@ -1,11 +1,12 @@
 package io.leveret.node.cluster.replication;
 
-import io.leveret.node.broker.queue.LiveMessage;
+import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.LeaderSettings;
 import io.leveret.node.cluster.replication.core.MessageCopy;
 import io.leveret.node.cluster.replication.core.MirrorSession;
+import io.leveret.node.cluster.replication.flow.SyncScheduler;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * by the queue's executor.
  */
 final class BackfillReader {
-    private final ReplicaParts replica;
+    private final ReplicaComponents replica;
 
     /** By node. They are cancelled with the leadership, so that a deleted queue leaves memory during an alarm. */
     private final Map<Integer, SyncScheduler.Permit> waiting = new HashMap<>();
@@ -28,7 +29,7 @@ final class BackfillReader {
 
     private boolean isClosed;
 
-    BackfillReader(ReplicaParts replica) {
+    BackfillReader(ReplicaComponents replica) {
         this.replica = replica;
     }
 
@@ -83,7 +84,7 @@ final class BackfillReader {
 
     /** Reads messages for another replica, and releases the permit when {@code send} has passed them to the link. */
     static void read(
-            ReplicaParts replica,
+            ReplicaComponents replica,
             List<LiveMessage> wanted,
             SyncScheduler.Permit permit,
             Consumer<List<MessageCopy>> send) {

@@ -21,13 +21,13 @@ final class ConfirmTrace {
     /** The longest wait for a message and its confirm together. Another node waits a little longer for the answer. */
     static final long NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
-    private record Awaited(int node, String what, Supplier<MessageId> progress) {}
+    private record PendingStep(int node, String what, Supplier<MessageId> progress) {}
 
     private final LeaderCore core;
     private final ReplicaContext context;
     private final CompletableFuture<MessageTrace> result = new CompletableFuture<>();
     private final List<MessageTrace.Step> steps = new ArrayList<>();
-    private final List<Awaited> awaited = new ArrayList<>();
+    private final List<PendingStep> awaited = new ArrayList<>();
     private MessageId id = MessageId.ZERO;
     private long acceptedAt;
 
@@ -51,20 +51,20 @@ final class ConfirmTrace {
         boolean isStored = message.isPersistent() && core.state().isDurable();
         note(0L, self, "accepted " + message.body().length + " bytes, " + (isStored ? "persistent" : "transient"));
         if (isStored) {
-            awaited.add(new Awaited(self, "on disk", core.state()::durableEnd));
+            awaited.add(new PendingStep(self, "on disk", core.state()::durableEnd));
         }
         for (MirrorSession each : core.sessions()) {
             awaited.add(
                     isStored
-                            ? new Awaited(each.node(), "on disk", each::durable)
-                            : new Awaited(each.node(), "received", each::received));
+                            ? new PendingStep(each.node(), "on disk", each::durable)
+                            : new PendingStep(each.node(), "received", each::received));
         }
-        awaited.add(new Awaited(self, "committed", isStored ? core::durable : core::committed));
+        awaited.add(new PendingStep(self, "committed", isStored ? core::durable : core::committed));
     }
 
     void look() {
-        for (Iterator<Awaited> left = awaited.iterator(); left.hasNext(); ) {
-            Awaited each = left.next();
+        for (Iterator<PendingStep> left = awaited.iterator(); left.hasNext(); ) {
+            PendingStep each = left.next();
             if (each.progress().get().compareTo(id) >= 0) {
                 left.remove();
                 note(TimeUnit.NANOSECONDS.toMicros(context.clock.nanoTime() - acceptedAt), each.node(), each.what());

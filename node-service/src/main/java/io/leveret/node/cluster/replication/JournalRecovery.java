@@ -1,10 +1,10 @@
 package io.leveret.node.cluster.replication;
 
 import io.leveret.node.broker.message.CodecException;
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.RecordReader;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.LiveMessage;
-import io.leveret.node.cluster.metadata.StoredFormat;
+import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.cluster.metadata.FormatVersionCheck;
 import io.leveret.node.cluster.replication.core.ReplicaCheckpoint;
 import io.leveret.node.cluster.replication.core.ReplicaRecord;
 import io.leveret.node.cluster.replication.core.ReplicaRecordCodec;
@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  * replicas of its queue put that right. Used once, on one thread.
  */
 final class JournalRecovery implements RecoveryVisitor {
-    private record Stream(ReplicaState state, ReplicaCheckpoint.@Nullable Restored restored) {}
+    private record RecoveredStream(ReplicaState state, ReplicaCheckpoint.@Nullable Restored restored) {}
 
-    private final Map<Long, Stream> streams = new HashMap<>();
+    private final Map<Long, RecoveredStream> streams = new HashMap<>();
     /** What is wrong with each damaged stream. */
     private final Map<Long, String> damaged = new LinkedHashMap<>();
 
@@ -41,7 +41,7 @@ final class JournalRecovery implements RecoveryVisitor {
     Map<Long, ReplicaState> finish() {
         Map<Long, ReplicaState> found = new HashMap<>();
         streams.forEach((number, stream) -> {
-            RunSet lost = ReplicaRecovery.finish(stream.state);
+            IdRangeSet lost = ReplicaRecovery.finish(stream.state);
             if (!lost.isEmpty()) {
                 damaged(number, lost.size() + " messages are unreadable, from " + lost.first() + " to " + lost.last());
             }
@@ -60,8 +60,8 @@ final class JournalRecovery implements RecoveryVisitor {
         return incarnations.getOrDefault(generation, 0L);
     }
 
-    private Stream stream(long number) {
-        return streams.computeIfAbsent(number, each -> new Stream(new ReplicaState(true), null));
+    private RecoveredStream stream(long number) {
+        return streams.computeIfAbsent(number, each -> new RecoveredStream(new ReplicaState(true), null));
     }
 
     @Override
@@ -78,7 +78,7 @@ final class JournalRecovery implements RecoveryVisitor {
             RecordReader in = new RecordReader(content.remaining(), content::next);
             incarnations.put(stream, in.getFixedLong());
             var restored = new ReplicaCheckpoint.Restored(in);
-            streams.put(stream, new Stream(restored.state(), restored));
+            streams.put(stream, new RecoveredStream(restored.state(), restored));
         } catch (CodecException | IndexOutOfBoundsException e) {
             refuseIfUnknown(e);
             damaged(stream, "corrupt checkpoint: " + e.getMessage());
@@ -89,7 +89,7 @@ final class JournalRecovery implements RecoveryVisitor {
     @Override
     public boolean stored(long stream, long position, int type, ByteBuffer meta, int payloadBytes) {
         boolean isUnsure = withoutCheckpoint.contains(stream);
-        Stream found = isUnsure ? stream(stream) : streams.get(stream);
+        RecoveredStream found = isUnsure ? stream(stream) : streams.get(stream);
         if (found == null || type == ReplicaDisk.PAGED) {
             return false;
         }
@@ -140,7 +140,7 @@ final class JournalRecovery implements RecoveryVisitor {
     /** The checksum of the record has fitted. A repair would lose what another release has written. */
     private static void refuseIfUnknown(RuntimeException failure) {
         try {
-            StoredFormat.refuseIfUnknown("the journal", failure);
+            FormatVersionCheck.refuseIfUnknown("the journal", failure);
         } catch (UnknownFormatException e) {
             throw new UncheckedIOException(e);
         }

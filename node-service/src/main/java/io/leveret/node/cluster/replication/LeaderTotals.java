@@ -1,11 +1,11 @@
 package io.leveret.node.cluster.replication;
 
 import io.leveret.model.NodeName;
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.DeadLetterSink;
-import io.leveret.node.broker.queue.QueueEvent;
+import io.leveret.node.broker.queue.core.DeadLetterSink;
+import io.leveret.node.broker.queue.core.QueueEvent;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -84,7 +84,7 @@ public final class LeaderTotals {
             }
 
             @Override
-            public void settled(RunSet deadLetters, MessageId floor) {
+            public void settled(IdRangeSet deadLetters, MessageId floor) {
                 sink.settled(deadLetters, floor);
             }
 

@@ -2,40 +2,40 @@ package io.leveret.node.cluster.replication;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.control.MessageTrace;
-import io.leveret.node.broker.definitions.Replication;
+import io.leveret.node.broker.definitions.VhostReplicationState;
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.Origin;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.DeadLetterSink;
+import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.DeadLetterSource;
-import io.leveret.node.broker.queue.LeaderSubscription;
-import io.leveret.node.broker.queue.LiveMessage;
-import io.leveret.node.broker.queue.LiveMessages;
-import io.leveret.node.broker.queue.QueueEnd;
-import io.leveret.node.broker.queue.QueueEvent;
-import io.leveret.node.broker.queue.QueueLeader;
 import io.leveret.node.broker.queue.QueueUnavailableException;
-import io.leveret.node.broker.queue.RecentMessages;
 import io.leveret.node.broker.queue.Subscriber;
+import io.leveret.node.broker.queue.core.DeadLetterSink;
+import io.leveret.node.broker.queue.core.LeaderSubscription;
+import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.broker.queue.core.LiveMessages;
+import io.leveret.node.broker.queue.core.QueueDeletionListener;
+import io.leveret.node.broker.queue.core.QueueEvent;
+import io.leveret.node.broker.queue.core.QueueLeader;
+import io.leveret.node.broker.queue.core.RecentMessages;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.core.ChannelKey;
-import io.leveret.node.cluster.replication.core.ChecksumPage;
-import io.leveret.node.cluster.replication.core.CopyAnswer;
-import io.leveret.node.cluster.replication.core.CopyCall;
 import io.leveret.node.cluster.replication.core.Handover;
 import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.LeaderOutput;
 import io.leveret.node.cluster.replication.core.MirrorSession;
 import io.leveret.node.cluster.replication.core.OriginMessage;
 import io.leveret.node.cluster.replication.core.PlannedMove;
-import io.leveret.node.cluster.replication.core.QueueMode;
 import io.leveret.node.cluster.replication.core.ReplicaMessage;
 import io.leveret.node.cluster.replication.core.ReplicaRecord;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
 import io.leveret.node.cluster.replication.core.ReplicaState;
-import io.leveret.node.cluster.replication.core.ServedQueue;
+import io.leveret.node.cluster.replication.core.copy.ChecksumPage;
+import io.leveret.node.cluster.replication.core.copy.QueueCopyRequest;
+import io.leveret.node.cluster.replication.core.copy.QueueCopyResponse;
+import io.leveret.node.cluster.replication.core.copy.QueueMode;
+import io.leveret.node.cluster.replication.flow.MirrorWindows;
 import io.leveret.node.runtime.Cancellable;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -52,34 +52,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One leadership of one queue on this node. It connects a {@link ServedQueue} to the journal, the links and the metadata,
+ * One leadership of one queue on this node. It connects a {@link LeaderDriver} to the journal, the links and the metadata,
  * which begins it and ends it. Owned by the queue's executor.
  */
-public final class Leadership implements LeaderOutput, QueueEnd {
+public final class Leadership implements LeaderOutput, QueueDeletionListener {
     private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
 
-    private final ReplicaParts replica;
+    private final ReplicaComponents replica;
     private final ReplicaContext context;
     private final ReplicaDisk disk;
     private final LeaderCore core;
     private final QueueLeader queue;
     private final RecentMessages arrivals;
-    private final Restores restores;
+    private final RestoreHandler restores;
     private final MirrorWindows windows;
     private final MirrorStreams streams;
     private final BackfillReader backfill;
-    private final ServedQueue served;
+    private final LeaderDriver served;
     private final AdmissionQueue admission;
     private final QueueDeleter deleter;
     private final AutoDelete autoDelete;
-    private final LostBodies lost;
-    private final CommitWatch commits;
+    private final CorruptBodyRepairer lost;
+    private final LastCommitTracker commits;
 
     /** How fast mirrors are synchronised, by node number. Only {@link #status} uses it. */
-    private final Map<Integer, SyncPace> paces = new HashMap<>();
+    private final Map<Integer, SyncRateMeter> paces = new HashMap<>();
 
-    private final SharedDelay.Task lateFlush;
-    private final SharedDelay.Task lagCheck;
+    private final CoalescingTimer.Task lateFlush;
+    private final CoalescingTimer.Task lagCheck;
 
     /** Whether this batch has an event that a client may wait for. Nobody waits for an ack, except in a transaction. */
     private boolean isUrgent;
@@ -89,7 +89,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
     private boolean isEnded;
     private boolean isConsumerLost;
 
-    Leadership(ReplicaParts replica, ReplicaSet placement, QueuePolicy policy) {
+    Leadership(ReplicaComponents replica, ReplicaSet placement, QueuePolicy policy) {
         this.replica = replica;
         this.context = replica.context();
         this.disk = replica.disk();
@@ -98,12 +98,12 @@ public final class Leadership implements LeaderOutput, QueueEnd {
         this.backfill = new BackfillReader(replica);
         ReplicaState state = replica.state();
         MessageId inherited = state.end();
-        RunSet beforeStop = context.deliveredAtStop.take(replica.generation(), placement);
+        IdRangeSet beforeStop = context.deliveredAtStop.take(replica.generation(), placement);
         this.core = new LeaderCore(
                 state, placement, policy.replication(), this, new LeaderProposals(replica.incarnation(), context));
         core.copiedWhile(
                 () -> context.store.image().replication(replica.name().vhost()).isPaired());
-        this.commits = new CommitWatch(context.clock.nanoTime());
+        this.commits = new LastCommitTracker(context.clock.nanoTime());
         DeadLetterSink sink = context.deadLetters()
                 .sinkOf(
                         replica.name(),
@@ -125,9 +125,9 @@ public final class Leadership implements LeaderOutput, QueueEnd {
                         beforeStop == null ? Handover.of(state, placement).delivered() : beforeStop,
                         this),
                 policy.queue());
-        this.restores = new Restores(core, queue, policy.queue());
-        this.lost = new LostBodies(replica, core, this);
-        this.served = new ServedQueue(
+        this.restores = new RestoreHandler(core, queue, policy.queue());
+        this.lost = new CorruptBodyRepairer(replica, core, this);
+        this.served = new LeaderDriver(
                 core,
                 queue,
                 (wanted, read) ->
@@ -197,44 +197,44 @@ public final class Leadership implements LeaderOutput, QueueEnd {
             replica.batchEnd().plan();
         } else {
             answer.completeExceptionally(new QueueUnavailableException(
-                    Replication.refusal(replica.name().vhost())));
+                    VhostReplicationState.refusal(replica.name().vhost())));
         }
     }
 
-    /** See {@link ServedQueue#copy}. */
-    void copy(CopyCall call, AtomicLong budget, Consumer<CopyAnswer> then) {
-        if (call instanceof CopyCall.MarkConsumed mark) {
+    /** See {@link LeaderDriver#copy}. */
+    void copy(QueueCopyRequest call, AtomicLong budget, Consumer<QueueCopyResponse> then) {
+        if (call instanceof QueueCopyRequest.SetConsumerStatus mark) {
             autoDelete.consumedThere(mark.isConsumed() && replica.isAutoDelete());
         }
-        if (call instanceof CopyCall.MarkConsumed || call instanceof CopyCall.AskConsumed) {
-            then.accept(new CopyAnswer.Consumed(autoDelete.isConsumed()));
+        if (call instanceof QueueCopyRequest.SetConsumerStatus || call instanceof QueueCopyRequest.GetConsumerStatus) {
+            then.accept(new QueueCopyResponse.ConsumerStatus(autoDelete.isConsumed()));
             return;
         }
         served.copy(call, budget, context.clock.nanoTime(), then);
-        if (call instanceof CopyCall.Put) {
+        if (call instanceof QueueCopyRequest.Put) {
             replica.batchEnd().plan();
         }
     }
 
-    /** Answers a {@link CopyCall.Checksum}, on any thread. */
-    void checksums(RunSet ids, Executor worker, Consumer<CopyAnswer> then) {
+    /** Answers a {@link QueueCopyRequest.Checksum}, on any thread. */
+    void checksums(IdRangeSet ids, Executor worker, Consumer<QueueCopyResponse> then) {
         ChecksumPage page = ChecksumPage.choose(core, ids);
         if (page == null) {
-            then.accept(new CopyAnswer.Refused("its leader is changing"));
+            then.accept(new QueueCopyResponse.Refused("its leader is changing"));
             return;
         }
         disk.readCopies(
                 page.wanted(),
                 read -> replica.executor().run(() -> {
                     if (isEnded || !page.isRead(read, core.state().queue().live())) {
-                        then.accept(new CopyAnswer.Refused(
+                        then.accept(new QueueCopyResponse.Refused(
                                 isEnded ? "its leader is changing" : "a message cannot be read from disk"));
                         return;
                     }
                     try {
                         worker.execute(() -> then.accept(page.answer(replica.incarnation(), read)));
                     } catch (RejectedExecutionException e) {
-                        then.accept(new CopyAnswer.Refused("its node is busy with other verifications"));
+                        then.accept(new QueueCopyResponse.Refused("its node is busy with other verifications"));
                     }
                 }));
     }
@@ -353,7 +353,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
             paces.remove(session.node());
             return new ReplicationStatus.Mirror(node, missing, false, missing * bodyBytes, 0, events, bytes);
         }
-        SyncPace pace = paces.computeIfAbsent(session.node(), key -> new SyncPace());
+        SyncRateMeter pace = paces.computeIfAbsent(session.node(), key -> new SyncRateMeter());
         long perSecond = pace.look(context.clock.nanoTime(), missing);
         return new ReplicationStatus.Mirror(
                 node, missing, true, missing * bodyBytes, perSecond * bodyBytes, events, bytes);
@@ -364,7 +364,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
         served.pause(isPausedNow);
     }
 
-    /** See {@link DeliveredAtStop}. */
+    /** See {@link DeliveredIdsFile}. */
     void endDeliveries() {
         context.deliveredAtStop.note(replica.generation(), epoch(), queue.delivered());
         served.serve();
@@ -387,7 +387,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
     }
 
     /** The search for messages that the disk has lost. */
-    LostBodies lost() {
+    CorruptBodyRepairer lost() {
         return lost;
     }
 
@@ -508,7 +508,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
     }
 
     @Override
-    public @Nullable MessageId accept(Message message, @Nullable Origin origin, long floor, boolean isResent) {
+    public @Nullable MessageId accept(Message message, @Nullable PublishId origin, long floor, boolean isResent) {
 
         if (admission.isShedding()) {
             return null;
@@ -522,7 +522,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
     }
 
     @Override
-    public void settle(RunSet ids) {
+    public void settle(IdRangeSet ids) {
         queue.settle(ids);
         isUrgent = true;
         disk.loop().appended();
@@ -542,7 +542,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
 
     @Override
     public void answer(ChannelKey channel, long from, long to, boolean isConfirmed) {
-        replica.toOrigin(new OriginMessage.Answered(channel, from, to, isConfirmed));
+        replica.toOrigin(new OriginMessage.PublishResult(channel, from, to, isConfirmed));
     }
 
     @Override

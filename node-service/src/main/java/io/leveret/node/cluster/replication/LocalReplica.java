@@ -2,17 +2,17 @@ package io.leveret.node.cluster.replication;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
-import io.leveret.node.broker.queue.BodyReader;
 import io.leveret.node.broker.queue.Subscriber;
+import io.leveret.node.broker.queue.core.BodyReader;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.replication.core.LeaderCore;
-import io.leveret.node.cluster.replication.core.NextLeader;
 import io.leveret.node.cluster.replication.core.OriginMessage;
 import io.leveret.node.cluster.replication.core.ReplicaMessage;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
 import io.leveret.node.cluster.replication.core.ReplicaState;
-import io.leveret.node.journal.Release;
-import io.leveret.node.runtime.ContainedExecutor;
+import io.leveret.node.cluster.replication.core.SuccessorSelector;
+import io.leveret.node.journal.ReclaimRequest;
+import io.leveret.node.runtime.IsolatingExecutor;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -35,14 +35,14 @@ public final class LocalReplica implements ReplicaLoop.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(LocalReplica.class);
 
     private final ReplicaLoop loop;
-    private final NextLeader nextLeader;
+    private final SuccessorSelector nextLeader;
     private final ReplicaRebuild outage;
 
     /** After a fault the state is another one. A thread that still sees the former parts finds the same name. */
-    private ReplicaParts parts;
+    private ReplicaComponents parts;
 
-    private final WaitingHellos hellos = new WaitingHellos();
-    private BodyTrim bodies;
+    private final PendingHellos hellos = new PendingHellos();
+    private BodyEvictor bodies;
     private QueuePolicy policy;
     private @Nullable Leadership leadership;
     private @Nullable Mirroring mirroring;
@@ -58,7 +58,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
      * @param generation tells this replica from former ones of the same queue on this node
      * @param isRecovered whether the state was read back from the journal; otherwise the replica begins a new stream
      */
-    record Content(
+    record InitialState(
             QueueName name,
             long incarnation,
             long generation,
@@ -67,14 +67,14 @@ public final class LocalReplica implements ReplicaLoop.Listener {
             boolean isRecovered,
             QueuePolicy policy) {}
 
-    LocalReplica(Content content, ReplicaContext context, ReplicaLoop loop) {
+    LocalReplica(InitialState content, ReplicaContext context, ReplicaLoop loop) {
         this.loop = loop;
         this.policy = content.policy();
-        ContainedExecutor executor = new ContainedExecutor(loop.executor(), this::failed);
+        IsolatingExecutor executor = new IsolatingExecutor(loop.executor(), this::failed);
         ReplicaState state = content.state();
         ReplicaPeers peers = new ReplicaPeers(context);
         ReplicaDisk disk = disk(state, context, content.generation(), content.incarnation(), executor);
-        this.parts = new ReplicaParts(
+        this.parts = new ReplicaComponents(
                 content.name(),
                 content.incarnation(),
                 content.generation(),
@@ -85,9 +85,9 @@ public final class LocalReplica implements ReplicaLoop.Listener {
                 disk,
                 new ReplicaLinks(content.incarnation(), executor),
                 peers,
-                new BatchEnd(executor, this::endOfBatch));
-        this.bodies = new BodyTrim(parts, policy);
-        this.nextLeader = new NextLeader(new LeaderProposals(content.incarnation(), context));
+                new EndOfBatchTask(executor, this::endOfBatch));
+        this.bodies = new BodyEvictor(parts, policy);
+        this.nextLeader = new SuccessorSelector(new LeaderProposals(content.incarnation(), context));
         this.outage = new ReplicaRebuild(content.name(), content.incarnation(), content.generation(), context, peers);
         if (!content.isRecovered()) {
             executor.execute(disk::begin);
@@ -95,7 +95,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         executor.execute(() -> loop.add(this));
     }
 
-    private ReplicaDisk disk(ReplicaState state, ReplicaParts of) {
+    private ReplicaDisk disk(ReplicaState state, ReplicaComponents of) {
         return disk(state, of.context(), of.generation(), of.incarnation(), of.executor());
     }
 
@@ -125,7 +125,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         return parts.state();
     }
 
-    ReplicaParts parts() {
+    ReplicaComponents parts() {
         return parts;
     }
 
@@ -257,7 +257,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         }
         loop.remove(this);
         parts.disk().drop();
-        outage.postponed().forEach(Release::forget);
+        outage.postponed().forEach(ReclaimRequest::forget);
         bodies.close();
     }
 
@@ -470,7 +470,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         }
     }
 
-    void release(Release release) {
+    void release(ReclaimRequest release) {
         if (isClosed) {
             release.forget();
         } else if (outage.isReadingBack()) {
@@ -480,7 +480,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         }
     }
 
-    /** The journal has copied records of this replica. See {@link io.leveret.node.journal.ReleaseOwner#moved}. */
+    /** The journal has copied records of this replica. See {@link io.leveret.node.journal.ReclaimHandler#moved}. */
     void moved(long[] from, long[] to, Runnable done) {
         if (outage.isReadingBack()) {
             done.run();
@@ -530,7 +530,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         parts.executor().call(bodies::close);
         loop.remove(this);
         parts = parts.with(state, disk(state, parts));
-        bodies = new BodyTrim(parts, policy);
+        bodies = new BodyEvictor(parts, policy);
         loop.add(this);
         outage.hasReadBack();
         outage.postponed().forEach(this::release);

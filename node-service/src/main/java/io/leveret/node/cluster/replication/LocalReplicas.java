@@ -4,16 +4,16 @@ import io.leveret.model.NodeRole;
 import io.leveret.model.QueueName;
 import io.leveret.model.control.MessageTrace;
 import io.leveret.node.broker.message.Message;
-import io.leveret.node.broker.queue.DeliveryMemory;
-import io.leveret.node.broker.queue.MemoryBudget;
 import io.leveret.node.broker.queue.QueueUnavailableException;
+import io.leveret.node.broker.queue.core.DeliveryMemory;
+import io.leveret.node.broker.queue.core.MemoryBudget;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.QueuePlacement;
-import io.leveret.node.cluster.metadata.Retention;
+import io.leveret.node.cluster.metadata.ReplicaRetentionPolicy;
 import io.leveret.node.cluster.peer.PeerServiceId;
 import io.leveret.node.cluster.peer.PeerTransport;
 import io.leveret.node.cluster.raft.StoredMetadata;
@@ -21,7 +21,7 @@ import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.journal.Journal;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
-import io.leveret.node.setaside.SetAside;
+import io.leveret.node.setaside.SetAsideStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,13 +72,13 @@ public final class LocalReplicas {
     private final ReplicaContext context;
     private final List<ReplicaLoop> loops;
     private final AssignedReplicas assigned;
-    private final NodeUpProposal nodeUp;
+    private final NodeUpProposer nodeUp;
     private final PlannedMoveRequests moves;
     private final CompletableFuture<Void> serving = new CompletableFuture<>();
     /** From {@link #recover} until the replicas are open. */
     private @Nullable StoredReplicas stored;
     /** Set by {@link #sortOut}. */
-    private @Nullable ReplicasAtStart arrival;
+    private @Nullable StartupReplicaReport arrival;
 
     private boolean isServing;
     private boolean isStopping;
@@ -94,16 +94,16 @@ public final class LocalReplicas {
                 transport,
                 dependencies.clock(),
                 dependencies.settings(),
-                new Proposals(store, executor),
-                new BodyRescue(replicas, transport, executor),
+                new ProposalBatcher(store, executor),
+                new ReplicaBodyFetcher(replicas, transport, executor),
                 new RebuildRequests(replicas, transport, executor));
         Duration lagCheck = Duration.ofNanos(context.eviction == null ? 0 : context.eviction.checkNanos());
         this.loops = dependencies.loops().stream()
                 .map(each -> new ReplicaLoop(each, journal, lagCheck))
                 .toList();
-        EarlyHellos early = new EarlyHellos(replicas);
+        EarlyHelloBuffer early = new EarlyHelloBuffer(replicas);
         this.assigned = new AssignedReplicas(context, replicas, early, loops);
-        this.nodeUp = new NodeUpProposal(store, executor, dependencies.role(), this::serve);
+        this.nodeUp = new NodeUpProposer(store, executor, dependencies.role(), this::serve);
         this.moves = new PlannedMoveRequests(replicas, store, transport, executor);
         ReplicationService service = new ReplicationService(replicas, early, context);
         transport.register(PeerServiceId.REPLICAS, service);
@@ -111,15 +111,15 @@ public final class LocalReplicas {
         journal.addDurableListener(position -> loops.forEach(ReplicaLoop::durable));
         store.addListener(context.deletions); // first, because a deletion ends the leadership that expects it
         store.addListener(this::changed);
-        store.addMajorityListener(new Pausing());
-        DepartedNodes.watch(store, transport);
+        store.addMajorityListener(new LeaderPauser());
+        DepartedNodeDisconnector.watch(store, transport);
     }
 
     /**
      * Pauses all leaders while this node has no majority. Another node may lead their queues already, so they neither
      * accept nor deliver.
      */
-    private final class Pausing implements MajorityListener {
+    private final class LeaderPauser implements MajorityListener {
         @Override
         public void majorityLost() {
             pause(true);
@@ -148,24 +148,24 @@ public final class LocalReplicas {
                 read.damaged().reasons().size());
     }
 
-    /** See {@link ReplicasAtStart#sortOut}. In the calling thread, when the metadata has caught up and before {@link #start}. */
-    public void sortOut(StoredMetadata own, boolean isReturning, SetAside setAside) throws IOException {
-        arrival = ReplicasAtStart.sortOut(
+    /** See {@link StartupReplicaReport#sortOut}. In the calling thread, when the metadata has caught up and before {@link #start}. */
+    public void sortOut(StoredMetadata own, boolean isReturning, SetAsideStore setAside) throws IOException {
+        arrival = StartupReplicaReport.sortOut(
                 Objects.requireNonNull(stored), retention(store.cluster()), own, isReturning, setAside);
     }
 
-    private Retention retention(ClusterImage image) {
-        return new Retention(image, store.localNode(), store.storeId());
+    private ReplicaRetentionPolicy retention(ClusterImage image) {
+        return new ReplicaRetentionPolicy(image, store.localNode(), store.storeId());
     }
 
     /** What {@link #recover} has found. */
-    public FoundMessages found() {
+    public RecoveredMessageCounts found() {
         return context.found;
     }
 
     /** Proposes that this node is up. @return completes when this node has applied that, and serves */
     public CompletionStage<Void> start() {
-        ReplicasAtStart told = Objects.requireNonNull(arrival, "the replicas are not sorted out");
+        StartupReplicaReport told = Objects.requireNonNull(arrival, "the replicas are not sorted out");
         executor.execute(() -> {
             loops.forEach(this::tick);
             nodeUp.tell(told);
@@ -196,7 +196,7 @@ public final class LocalReplicas {
      * Sets where the dead letters of queues that this node leads go. Called once, before {@link #start}: the publisher
      * of dead letters needs the queue directory, which is built after this object.
      */
-    public void deadLetterThrough(DeadLetterSinks sinks) {
+    public void deadLetterThrough(DeadLetterSinkFactory sinks) {
         context.deadLetters(sinks);
     }
 
@@ -281,14 +281,14 @@ public final class LocalReplicas {
         isServing = true;
         StoredReplicas read = Objects.requireNonNull(stored);
         stored = null;
-        DamagedReplicas damaged = read.damaged();
+        CorruptReplicas damaged = read.damaged();
         damaged.log(image, store.localNode());
         context.lost.found(damaged.sentences(image, store.localNode()));
         assigned.open(read.states(), image);
-        nodeUp.tell(ReplicasAtStart.WHOLE);
+        nodeUp.tell(StartupReplicaReport.WHOLE);
         // The first release writes a new manifest. Before this point the next start would miss the damage of the old
         // one.
-        context.journal.setReleaseOwner(new ReplicaReleases(replicas, executor));
+        context.journal.setReleaseOwner(new ReplicaReclaimHandler(replicas, executor));
         if (serving.complete(null)) {
             LOG.info(
                     "{} is an active cluster member, with {} replicas",
@@ -339,7 +339,7 @@ public final class LocalReplicas {
     }
 
     /** What queues without mirrors keep over a planned stop. */
-    public DeliveredAtStop deliveredAtStop() {
+    public DeliveredIdsFile deliveredAtStop() {
         return context.deliveredAtStop;
     }
 
@@ -407,10 +407,10 @@ public final class LocalReplicas {
     }
 
     /** Reads all replicas of this node, each in a task of its own. One that fails to answer is left out. Any thread. */
-    public CompletionStage<List<ReplicaReading>> readings() {
-        List<CompletableFuture<ReplicaReading>> asked = new ArrayList<>();
+    public CompletionStage<List<ReplicaStatistics>> readings() {
+        List<CompletableFuture<ReplicaStatistics>> asked = new ArrayList<>();
         for (LocalReplica each : replicas.all()) {
-            asked.add(CompletableFuture.supplyAsync(() -> ReplicaReading.of(each), each.executor()));
+            asked.add(CompletableFuture.supplyAsync(() -> ReplicaStatistics.of(each), each.executor()));
         }
         return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
                 .handle((nothing, fault) -> asked.stream()
@@ -430,13 +430,13 @@ public final class LocalReplicas {
     }
 
     /** The replicas of this node that are out of service or have lost messages. Any thread. */
-    public List<ReplicaFault> faults() {
-        List<ReplicaFault> found = new ArrayList<>();
+    public List<ReplicaProblem> faults() {
+        List<ReplicaProblem> found = new ArrayList<>();
         for (LocalReplica each : replicas.all()) {
             String fault = each.fault();
             String reason = fault == null ? context.lost.reason(each.incarnation()) : fault;
             if (reason != null) {
-                found.add(new ReplicaFault(each.name(), each.outOfService() != null, fault != null, reason));
+                found.add(new ReplicaProblem(each.name(), each.outOfService() != null, fault != null, reason));
             }
         }
         return found;

@@ -8,6 +8,7 @@ import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.replication.core.MirrorNodes;
+import io.leveret.node.cluster.replication.flow.PeerBacklogTracker;
 import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -19,14 +20,14 @@ record MirrorLinks(
         MetadataStore store,
         IntFunction<@Nullable NodeName> names,
         IntFunction<@Nullable PeerLink> links,
-        UnansweredBytes unanswered,
+        PeerBacklogTracker unanswered,
         LeaderTotals totals)
         implements MirrorNodes {
 
     private static final Logger LOG = LoggerFactory.getLogger(MirrorLinks.class);
 
     @Override
-    public @Nullable Contact probe(int node) {
+    public @Nullable LinkSample probe(int node) {
         PeerLink link = links.apply(node);
         if (link == null || !new FeatureFlags(store.cluster()).isEnabled(Feature.EARLY_FAILOVER)) {
             return null;
@@ -35,7 +36,7 @@ record MirrorLinks(
         Long roundTrip = link.roundTripNanos();
         return roundTrip == null
                 ? null
-                : new Contact(link.peerBoot(), link.reads(), turns, roundTrip, unanswered.isBusy(node));
+                : new LinkSample(link.peerBoot(), link.reads(), turns, roundTrip, unanswered.isBusy(node));
     }
 
     @Override
@@ -46,7 +47,7 @@ record MirrorLinks(
     @Override
     public long linkBacklogNanos(int node) {
         PeerLink link = links.apply(node);
-        return link == null ? 0 : UnansweredBytes.drainNanos(link.unacknowledgedBytes());
+        return link == null ? 0 : PeerBacklogTracker.drainNanos(link.unacknowledgedBytes());
     }
 
     @Override

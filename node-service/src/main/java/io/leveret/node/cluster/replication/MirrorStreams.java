@@ -3,12 +3,14 @@ package io.leveret.node.cluster.replication;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.RecordWriter;
-import io.leveret.node.cluster.peer.PeerClass;
+import io.leveret.node.cluster.peer.TrafficClass;
 import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.MirrorSession;
 import io.leveret.node.cluster.replication.core.ReplicaMessageCodec;
 import io.leveret.node.cluster.replication.core.ReplicaRecord;
 import io.leveret.node.cluster.replication.core.ReplicaRecordCodec;
+import io.leveret.node.cluster.replication.flow.InFlightBatches;
+import io.leveret.node.cluster.replication.flow.MirrorWindows;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +45,7 @@ final class MirrorStreams {
     /** The sessions that have not heard of the last commit. */
     private List<MirrorSession> untold = List.of();
 
-    MirrorStreams(ReplicaParts replica, MirrorWindows windows) {
+    MirrorStreams(ReplicaComponents replica, MirrorWindows windows) {
         this.context = replica.context();
         this.links = replica.links();
         this.windows = windows;
@@ -95,7 +97,7 @@ final class MirrorStreams {
         for (int i = 1; i < frame.length; i++) {
             frame[i] = parts.get(i - 1);
         }
-        InFlight.Batch batch = new InFlight.Batch(last, bytes, hasPersistent);
+        InFlightBatches.Batch batch = new InFlightBatches.Batch(last, bytes, hasPersistent);
         for (int i = 0; i < sessions.size(); i++) {
             MirrorSession session = sessions.get(i);
             if (links.isBound(session.node())
@@ -105,7 +107,7 @@ final class MirrorStreams {
                 RecordWriter head = new RecordWriter(64);
                 ReplicaMessageCodec.writeEventsHead(head, core.epoch(), session.id(), core.committed(), events);
                 frame[0] = head.view();
-                links.send(session.node(), PeerClass.LIVE, sharedBody, frame);
+                links.send(session.node(), TrafficClass.LIVE, sharedBody, frame);
             }
         }
         if (sessions.equals(untold)) {

@@ -1,8 +1,8 @@
 package io.leveret.node.cluster.replication;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.LiveMessage;
+import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.replication.core.MirrorCore;
 import io.leveret.node.cluster.replication.core.ReplicaMessage;
@@ -10,6 +10,7 @@ import io.leveret.node.cluster.replication.core.ReplicaOutput;
 import io.leveret.node.cluster.replication.core.ReplicaRecord;
 import io.leveret.node.cluster.replication.core.ReplicaRecordCodec;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
+import io.leveret.node.cluster.replication.flow.SyncScheduler;
 import java.util.List;
 
 /**
@@ -20,7 +21,7 @@ final class Mirroring implements ReplicaOutput {
     /** More is answered at once, because the leader keeps events in memory until then. */
     private static final int UNANSWERED_BYTES_MAX = 128 << 10;
 
-    private final ReplicaParts replica;
+    private final ReplicaComponents replica;
     private final MirrorCore core;
 
     private boolean isEnded;
@@ -36,7 +37,7 @@ final class Mirroring implements ReplicaOutput {
      * @param boot of this node's process
      * @param lastHello the number of the last Hello that this replica sent in this boot, or 0
      */
-    Mirroring(ReplicaParts replica, long boot, long lastHello) {
+    Mirroring(ReplicaComponents replica, long boot, long lastHello) {
         this.replica = replica;
         this.core =
                 new MirrorCore(replica.context().self(), boot, replica.generation(), lastHello, replica.state(), this);
@@ -125,7 +126,7 @@ final class Mirroring implements ReplicaOutput {
 
     @Override
     public void send(int node, ReplicaMessage message) {
-        if (message instanceof ReplicaMessage.Brought brought) {
+        if (message instanceof ReplicaMessage.MergeResponse brought) {
             replica.context()
                     .found
                     .brought(replica.generation(), brought.copies().size());
@@ -134,7 +135,7 @@ final class Mirroring implements ReplicaOutput {
     }
 
     @Override
-    public void readForMerge(ReplicaMessage.SessionId session, RunSet covered, List<LiveMessage> wanted) {
+    public void readForMerge(ReplicaMessage.SessionId session, IdRangeSet covered, List<LiveMessage> wanted) {
         PeerLink link = replica.links().link(core.leader());
         if (link == null) {
             return; // the session has ended with its link

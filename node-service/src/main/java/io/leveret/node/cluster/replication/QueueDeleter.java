@@ -1,6 +1,6 @@
 package io.leveret.node.cluster.replication;
 
-import io.leveret.node.broker.queue.QueueLeader;
+import io.leveret.node.broker.queue.core.QueueLeader;
 import io.leveret.node.runtime.Cancellable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
@@ -18,7 +18,7 @@ final class QueueDeleter implements AutoDelete.Host {
     /** Longer than the store retries a proposal. */
     private static final long PROPOSAL_NANOS = TimeUnit.SECONDS.toNanos(20);
 
-    private final ReplicaParts replica;
+    private final ReplicaComponents replica;
     private final ReplicaContext context;
     private final QueueLeader queue;
     private final long epoch;
@@ -29,7 +29,7 @@ final class QueueDeleter implements AutoDelete.Host {
 
     private boolean isClosed;
 
-    QueueDeleter(ReplicaParts replica, QueueLeader queue, long epoch) {
+    QueueDeleter(ReplicaComponents replica, QueueLeader queue, long epoch) {
         this.replica = replica;
         this.context = replica.context();
         this.queue = queue;

@@ -4,20 +4,20 @@ import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.EffectivePolicy;
-import io.leveret.node.broker.definitions.Replication;
+import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.cluster.replication.core.LeaderSettings;
-import io.leveret.node.cluster.replication.core.QueueMode;
+import io.leveret.node.cluster.replication.core.copy.QueueMode;
 import org.jspecify.annotations.Nullable;
 
 /** The settings of a queue that follow from its arguments and its policy. */
 record QueuePolicy(QueueSettings queue, LeaderSettings replication, boolean isLazy, QueueMode mode) {
     /** The same in a vhost with this role. */
-    QueuePolicy in(Replication.Role role) {
+    QueuePolicy in(VhostReplicationState.Role role) {
         return new QueuePolicy(queue, replication, isLazy, modeOf(role));
     }
 
-    static QueueMode modeOf(Replication.Role role) {
+    static QueueMode modeOf(VhostReplicationState.Role role) {
         return switch (role) {
             case ACTIVE -> QueueMode.SERVING;
             case YIELDING -> QueueMode.PAUSED;

@@ -16,14 +16,14 @@ public final class QueueRestore {
     public static CompletionStage<RestorePage.Progress> put(
             @Nullable LocalReplica replica, long epoch, RestorePage page) {
         if (replica == null) {
-            return CompletableFuture.failedFuture(Restores.leaderChanged());
+            return CompletableFuture.failedFuture(RestoreHandler.leaderChanged());
         }
         CompletableFuture<RestorePage.Progress> answer = new CompletableFuture<>();
         // A plain task, so that a fault in it takes the replica out of service as any other does.
         replica.executor().execute(() -> {
             Leadership leading = replica.leading(epoch);
             if (leading == null) {
-                answer.completeExceptionally(Restores.leaderChanged());
+                answer.completeExceptionally(RestoreHandler.leaderChanged());
             } else {
                 leading.restore(page, answer);
             }

@@ -1,11 +1,11 @@
 package io.leveret.node.cluster.replication;
 
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.queue.LiveMessage;
-import io.leveret.node.broker.queue.LiveMessages;
 import io.leveret.node.broker.queue.QueueUnavailableException;
-import io.leveret.node.broker.queue.RecentMessages;
-import io.leveret.node.broker.queue.RecentMessages.Arrival;
+import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.broker.queue.core.LiveMessages;
+import io.leveret.node.broker.queue.core.RecentMessages;
+import io.leveret.node.broker.queue.core.RecentMessages.Arrival;
 import io.leveret.node.cluster.replication.core.MessageCopy;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,16 +2,19 @@ package io.leveret.node.cluster.replication;
 
 import io.leveret.model.NodeName;
 import io.leveret.node.broker.message.Message;
-import io.leveret.node.broker.queue.DeliveryMemory;
-import io.leveret.node.broker.queue.MemoryBudget;
+import io.leveret.node.broker.queue.core.DeliveryMemory;
+import io.leveret.node.broker.queue.core.MemoryBudget;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.peer.PeerTransport;
 import io.leveret.node.cluster.replication.core.MirrorEviction;
+import io.leveret.node.cluster.replication.flow.AdmissionScheduler;
+import io.leveret.node.cluster.replication.flow.PeerBacklogTracker;
+import io.leveret.node.cluster.replication.flow.SyncScheduler;
 import io.leveret.node.journal.Journal;
-import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.HeapBudget;
 import io.leveret.node.runtime.NodeClock;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -23,18 +26,18 @@ final class ReplicaContext {
     final Journal journal;
     final NodeClock clock;
     final MemoryBudget budget;
-    final Proposals proposals;
+    final ProposalBatcher proposals;
     final ReplicationSettings settings;
-    final BodyRescue rescue;
+    final ReplicaBodyFetcher rescue;
     final RebuildRequests rebuilds;
-    final FaultHistory faults;
+    final FailureHistory faults;
     final LeaderTotals totals = new LeaderTotals();
-    final LostMessages lost = new LostMessages();
-    final DeliveredAtStop deliveredAtStop = new DeliveredAtStop();
-    final FoundMessages found = new FoundMessages();
+    final MessageLossTracker lost = new MessageLossTracker();
+    final DeliveredIdsFile deliveredAtStop = new DeliveredIdsFile();
+    final RecoveredMessageCounts found = new RecoveredMessageCounts();
     final DeletionLog deletions;
-    final UnansweredBytes unanswered;
-    final AdmissionScheduler admission = new AdmissionScheduler(HeapShare.REPLICATION_WINDOW.bytes());
+    final PeerBacklogTracker unanswered;
+    final AdmissionScheduler admission = new AdmissionScheduler(HeapBudget.REPLICATION_WINDOW.bytes());
     final SyncScheduler sync = new SyncScheduler();
     /** Null if mirrors always get their deadline. */
     final @Nullable MirrorEviction eviction;
@@ -45,7 +48,7 @@ final class ReplicaContext {
 
     private volatile boolean isPaused;
     /** Set once by {@link LocalReplicas#deadLetterThrough}. */
-    private volatile DeadLetterSinks deadLetters = DeadLetterSinks.DROPPING;
+    private volatile DeadLetterSinkFactory deadLetters = DeadLetterSinkFactory.DROPPING;
 
     /** Set once by {@link LocalReplicas#setDeliveryMemory}. */
     private volatile DeliveryMemory deliveryMemory = DeliveryMemory.standalone();
@@ -61,8 +64,8 @@ final class ReplicaContext {
             PeerTransport transport,
             NodeClock clock,
             ReplicationSettings settings,
-            Proposals proposals,
-            BodyRescue rescue,
+            ProposalBatcher proposals,
+            ReplicaBodyFetcher rescue,
             RebuildRequests rebuilds) {
         this.store = store;
         this.journal = journal;
@@ -71,13 +74,13 @@ final class ReplicaContext {
         this.budget = new MemoryBudget(settings.bodyBytesMax());
         this.proposals = proposals;
         this.settings = settings;
-        this.faults = new FaultHistory(settings.faultPauseNanos());
+        this.faults = new FailureHistory(settings.faultPauseNanos());
         this.rescue = rescue;
         this.rebuilds = rebuilds;
         this.numbers = NodeNumbers.of(store.cluster());
         this.deletions =
                 new DeletionLog(store.localNode(), store.boot(), LoggerFactory.getLogger(DeletionLog.class)::warn);
-        this.unanswered = new UnansweredBytes(clock::nanoTime);
+        this.unanswered = new PeerBacklogTracker(clock::nanoTime);
         this.eviction = settings.mirrorLagNanos() == 0
                 ? null
                 : new MirrorEviction(
@@ -113,11 +116,11 @@ final class ReplicaContext {
         isPaused = isPausedNow;
     }
 
-    DeadLetterSinks deadLetters() {
+    DeadLetterSinkFactory deadLetters() {
         return deadLetters;
     }
 
-    void deadLetters(DeadLetterSinks sinks) {
+    void deadLetters(DeadLetterSinkFactory sinks) {
         deadLetters = sinks;
     }
 

@@ -3,8 +3,8 @@ package io.leveret.node.cluster.replication;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.RecordWriter;
-import io.leveret.node.broker.queue.BodyReader;
-import io.leveret.node.broker.queue.LiveMessage;
+import io.leveret.node.broker.queue.core.BodyReader;
+import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.cluster.replication.core.MessageCopy;
 import io.leveret.node.cluster.replication.core.MirrorCore;
 import io.leveret.node.cluster.replication.core.ReplicaCheckpoint;
@@ -14,7 +14,7 @@ import io.leveret.node.cluster.replication.core.ReplicaState;
 import io.leveret.node.cluster.replication.core.TailEvent;
 import io.leveret.node.journal.Journal;
 import io.leveret.node.journal.ReadCallback;
-import io.leveret.node.journal.Release;
+import io.leveret.node.journal.ReclaimRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -249,7 +249,7 @@ final class ReplicaDisk implements BodyReader {
     // ---- reading back
 
     @Override
-    public void read(List<Request> requests, Completion completion) {
+    public void read(List<Request> requests, BodyCallback completion) {
         long[] wanted = new long[requests.size()];
         for (int i = 0; i < wanted.length; i++) {
             wanted[i] = requests.get(i).position();
@@ -331,7 +331,7 @@ final class ReplicaDisk implements BodyReader {
     // ---- release of storage
 
     /** Answers at once, also for a long queue: the journal finds and writes the rest on a thread of its own. */
-    void release(Release release) {
+    void release(ReclaimRequest release) {
         // Uncommitted events may be undone, so the messages that they removed must stay readable.
         long[] removed = state.tail().stream()
                 .flatMap(each -> each.removed.stream())

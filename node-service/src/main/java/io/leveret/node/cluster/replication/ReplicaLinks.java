@@ -1,8 +1,8 @@
 package io.leveret.node.cluster.replication;
 
-import io.leveret.node.cluster.peer.PeerClass;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.peer.PeerServiceId;
+import io.leveret.node.cluster.peer.TrafficClass;
 import io.leveret.node.cluster.replication.core.ReplicaMessage;
 import io.leveret.node.cluster.replication.core.ReplicaMessageCodec;
 import io.leveret.node.runtime.SerialExecutor;
@@ -75,7 +75,8 @@ final class ReplicaLinks {
 
     /** Sends a message to the replica on that node. Without a link the message is dropped. */
     void send(int node, ReplicaMessage message) {
-        PeerClass trafficClass = message instanceof ReplicaMessage.Backfill ? PeerClass.BACKFILL : PeerClass.LIVE;
+        TrafficClass trafficClass =
+                message instanceof ReplicaMessage.Backfill ? TrafficClass.BACKFILL : TrafficClass.LIVE;
         if (isBound(node)) {
             send(
                     node,
@@ -90,7 +91,7 @@ final class ReplicaLinks {
      *
      * @param sharedBody the end of the message, if other queues send the same array
      */
-    void send(int node, PeerClass trafficClass, byte @Nullable [] sharedBody, ByteBuffer... parts) {
+    void send(int node, TrafficClass trafficClass, byte @Nullable [] sharedBody, ByteBuffer... parts) {
         @Nullable PeerLink link = links.get(node);
         if (link != null) {
             ByteBuffer[] frame = new ByteBuffer[parts.length + 1];

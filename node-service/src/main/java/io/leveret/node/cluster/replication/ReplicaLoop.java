@@ -34,9 +34,9 @@ final class ReplicaLoop {
     static final int TICKS_PER_IDLE_TICK = 60;
 
     private final SerialExecutor executor;
-    private final SharedDelay soon;
-    private final SharedDelay lagChecks;
-    private final SharedDelay.Task lateCommit;
+    private final CoalescingTimer soon;
+    private final CoalescingTimer lagChecks;
+    private final CoalescingTimer.Task lateCommit;
     private final Journal journal;
     private final AtomicBoolean isHopping = new AtomicBoolean();
     private final Runnable hop = this::hop;
@@ -55,10 +55,10 @@ final class ReplicaLoop {
 
     /** @param lagCheck the interval at which leaders compare their mirrors */
     ReplicaLoop(SerialExecutor executor, Journal journal, Duration lagCheck) {
-        this.lagChecks = new SharedDelay(executor, lagCheck);
+        this.lagChecks = new CoalescingTimer(executor, lagCheck);
         this.executor = executor;
         this.journal = journal;
-        this.soon = new SharedDelay(executor, SOON);
+        this.soon = new CoalescingTimer(executor, SOON);
         this.lateCommit = soon.task(() -> {
             if (isCommitOwed) {
                 appended();
@@ -85,11 +85,11 @@ final class ReplicaLoop {
     }
 
     /** For work that no client waits for. Under load the next publish takes it along, which saves frames and fsyncs. */
-    SharedDelay soon() {
+    CoalescingTimer soon() {
         return soon;
     }
 
-    SharedDelay lagChecks() {
+    CoalescingTimer lagChecks() {
         return lagChecks;
     }
 

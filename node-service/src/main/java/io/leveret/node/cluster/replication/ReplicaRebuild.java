@@ -5,7 +5,7 @@ import io.leveret.model.QueueName;
 import io.leveret.node.cluster.replication.core.OriginMessage;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
 import io.leveret.node.cluster.replication.core.ReplicaState;
-import io.leveret.node.journal.Release;
+import io.leveret.node.journal.ReclaimRequest;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,10 +44,10 @@ final class ReplicaRebuild {
     private final ReplicaContext context;
     private final ReplicaPeers peers;
     /** Questions of the journal that wait for the state. */
-    private final List<Release> releases = new ArrayList<>();
+    private final List<ReclaimRequest> releases = new ArrayList<>();
 
     /** Of this replica, or of its predecessor that broke as a mirror. Null while the replica is in service. */
-    private volatile FaultHistory.@Nullable Fault fault;
+    private volatile FailureHistory.@Nullable ReplicaFailure fault;
     /** Whether this replica is the broken one. */
     private boolean isBroken;
 
@@ -82,7 +82,7 @@ final class ReplicaRebuild {
         long now = context.clock.nanoTime();
         NodeName node = context.store.localNode();
         String reason = "queue " + name + " is out of service on node '" + node + "' after an internal error: " + why;
-        FaultHistory.Fault begun = context.faults.add(incarnation, reason, now);
+        FailureHistory.ReplicaFailure begun = context.faults.add(incarnation, reason, now);
         fault = begun;
         isBroken = true;
         isReadingBack = true;
@@ -98,7 +98,7 @@ final class ReplicaRebuild {
 
     /** The metadata has changed, or this was not answered for a while: another replica shall do what this one did. */
     void giveWay() {
-        FaultHistory.Fault last = fault;
+        FailureHistory.ReplicaFailure last = fault;
         ReplicaSet placement = peers.latest();
         if (!isBroken || last == null || placement == null) {
             return;
@@ -135,7 +135,7 @@ final class ReplicaRebuild {
 
     /** Whether the replica may return to service now. */
     boolean isOver(long nowNanos) {
-        FaultHistory.Fault last = fault;
+        FailureHistory.ReplicaFailure last = fault;
         ReplicaSet placement = peers.latest();
         if (last == null || placement == null || !last.isPauseOver(nowNanos)) {
             return false;
@@ -143,7 +143,7 @@ final class ReplicaRebuild {
         return !isBroken || (!isReadingBack && isSuccessor(placement) && !(peers.isLedHere() && hasGivenUp(last)));
     }
 
-    private static boolean hasGivenUp(FaultHistory.Fault last) {
+    private static boolean hasGivenUp(FailureHistory.ReplicaFailure last) {
         return last.count() > RETURNS_MAX;
     }
 
@@ -162,13 +162,13 @@ final class ReplicaRebuild {
     }
 
     /** The journal wants to know what is live: the state that broke cannot tell. */
-    void postpone(Release release) {
+    void postpone(ReclaimRequest release) {
         releases.add(release);
     }
 
     /** Takes the questions that have waited for the state. */
-    List<Release> postponed() {
-        List<Release> waited = List.copyOf(releases);
+    List<ReclaimRequest> postponed() {
+        List<ReclaimRequest> waited = List.copyOf(releases);
         releases.clear();
         return waited;
     }
@@ -208,25 +208,27 @@ final class ReplicaRebuild {
     }
 
     /** Answers an origin at once, because no leader will come soon. */
-    void refuse(OriginMessage.ToLeader message, ReplicaParts replica) {
+    void refuse(OriginMessage.ToLeader message, ReplicaComponents replica) {
         if (message instanceof OriginMessage.Publish publish) {
-            replica.toOrigin(new OriginMessage.Answered(publish.channel(), publish.number(), publish.number(), false));
+            replica.toOrigin(
+                    new OriginMessage.PublishResult(publish.channel(), publish.number(), publish.number(), false));
         } else if (message instanceof OriginMessage.Settle settle) {
-            replica.toOrigin(new OriginMessage.Answered(settle.channel(), settle.number(), settle.number(), false));
+            replica.toOrigin(
+                    new OriginMessage.PublishResult(settle.channel(), settle.number(), settle.number(), false));
         } else if (message instanceof OriginMessage.Close close) {
-            replica.toOrigin(new OriginMessage.Answered(close.channel(), close.number(), close.number(), true));
+            replica.toOrigin(new OriginMessage.PublishResult(close.channel(), close.number(), close.number(), true));
         }
     }
 
     /** Why the replica is out of service, or null. Any thread. */
     @Nullable
     String reason() {
-        FaultHistory.Fault last = fault;
+        FailureHistory.ReplicaFailure last = fault;
         String more = unavailable;
         return more != null || last == null ? more : last.reason();
     }
 
-    private static String sentence(FaultHistory.Fault last) {
+    private static String sentence(FailureHistory.ReplicaFailure last) {
         return hasGivenUp(last)
                 ? last.reason() + ". It has failed " + last.count() + " times. Restart the node to recover it"
                 : last.reason();

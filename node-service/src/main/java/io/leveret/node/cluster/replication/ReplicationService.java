@@ -1,10 +1,10 @@
 package io.leveret.node.cluster.replication;
 
 import io.leveret.node.broker.message.RecordReader;
-import io.leveret.node.cluster.peer.PeerClass;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.peer.PeerListener;
 import io.leveret.node.cluster.peer.PeerService;
+import io.leveret.node.cluster.peer.TrafficClass;
 import io.leveret.node.cluster.replication.core.ReplicaMessage;
 import io.leveret.node.cluster.replication.core.ReplicaMessageCodec;
 import io.leveret.node.runtime.SerialExecutor;
@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplicationService implements PeerService, PeerListener {
     /** Handled frames whose credit is not given back yet. Bound: the windows of all links. */
-    private final ConcurrentLinkedQueue<Held> held = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<WithheldCredit> held = new ConcurrentLinkedQueue<>();
 
     private final ReplicaRegistry replicas;
-    private final EarlyHellos early;
+    private final EarlyHelloBuffer early;
     private final ReplicaContext context;
 
-    private record Held(PeerLink link, PeerClass trafficClass, int bytes) {}
+    private record WithheldCredit(PeerLink link, TrafficClass trafficClass, int bytes) {}
 
-    ReplicationService(ReplicaRegistry replicas, EarlyHellos early, ReplicaContext context) {
+    ReplicationService(ReplicaRegistry replicas, EarlyHelloBuffer early, ReplicaContext context) {
         this.early = early;
         this.replicas = replicas;
         this.context = context;
@@ -40,16 +40,16 @@ final class ReplicationService implements PeerService, PeerListener {
     }
 
     @Override
-    public void received(PeerLink link, PeerClass trafficClass, ByteBuffer in) {
+    public void received(PeerLink link, TrafficClass trafficClass, ByteBuffer in) {
         dispatch(link, trafficClass, in, null, in.remaining());
     }
 
     @Override
-    public void onSharedFrame(PeerLink link, PeerClass trafficClass, ByteBuffer in, byte[] body, int creditBytes) {
+    public void onSharedFrame(PeerLink link, TrafficClass trafficClass, ByteBuffer in, byte[] body, int creditBytes) {
         dispatch(link, trafficClass, in, body, creditBytes);
     }
 
-    private void dispatch(PeerLink link, PeerClass trafficClass, ByteBuffer in, byte @Nullable [] body, int bytes) {
+    private void dispatch(PeerLink link, TrafficClass trafficClass, ByteBuffer in, byte @Nullable [] body, int bytes) {
         long incarnation = in.getLong();
         int node = context.numbers().number(link.peer());
         LocalReplica replica = node == NodeNumbers.UNKNOWN ? null : receiver(incarnation, link, node, in, body);
@@ -76,7 +76,7 @@ final class ReplicationService implements PeerService, PeerListener {
             long incarnation, PeerLink link, int node, ByteBuffer in, byte @Nullable [] body) {
         LocalReplica replica = replicas.find(incarnation);
         if ((replica == null || !replica.isPlaced())
-                && in.remaining() <= EarlyHellos.FRAME_BYTES_MAX
+                && in.remaining() <= EarlyHelloBuffer.FRAME_BYTES_MAX
                 && decode(in, body) instanceof ReplicaMessage.Hello hello) {
             return early.keep(incarnation, link, node, hello);
         }
@@ -92,9 +92,9 @@ final class ReplicationService implements PeerService, PeerListener {
      * Gives the credit of a frame back, but keeps it while the journal is congested: then leaders send less to the
      * mirrors here.
      */
-    private void release(PeerLink link, PeerClass trafficClass, int bytes) {
+    private void release(PeerLink link, TrafficClass trafficClass, int bytes) {
         if (context.journal.isCongested()) {
-            held.add(new Held(link, trafficClass, bytes));
+            held.add(new WithheldCredit(link, trafficClass, bytes));
             // The journal may have been relieved before the frame was added.
             if (!context.journal.isCongested()) {
                 relieved();
@@ -105,7 +105,7 @@ final class ReplicationService implements PeerService, PeerListener {
     }
 
     private void relieved() {
-        for (Held each = held.poll(); each != null; each = held.poll()) {
+        for (WithheldCredit each = held.poll(); each != null; each = held.poll()) {
             each.link().release(each.trafficClass(), each.bytes());
         }
     }
@@ -132,8 +132,8 @@ final class ReplicationService implements PeerService, PeerListener {
     }
 
     @Override
-    public void writable(PeerLink link, PeerClass trafficClass) {
-        if (trafficClass == PeerClass.BACKFILL) {
+    public void writable(PeerLink link, TrafficClass trafficClass) {
+        if (trafficClass == TrafficClass.BACKFILL) {
             context.sync.dispatch();
         }
     }

@@ -1,6 +1,6 @@
 package io.leveret.node.cluster.replication;
 
-import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.HeapBudget;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -27,7 +27,7 @@ public record ReplicationSettings(
         return new ReplicationSettings(
                 TimeUnit.SECONDS.toNanos(5),
                 TimeUnit.MILLISECONDS.toNanos(150),
-                HeapShare.QUEUED_BODIES.bytes(),
+                HeapBudget.QUEUED_BODIES.bytes(),
                 TimeUnit.MILLISECONDS.toNanos(500),
                 TimeUnit.SECONDS.toNanos(1),
                 TimeUnit.SECONDS.toNanos(60),

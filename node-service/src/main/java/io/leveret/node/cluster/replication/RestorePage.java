@@ -1,7 +1,7 @@
 package io.leveret.node.cluster.replication;
 
 import io.leveret.node.broker.queue.SavedMessage;
-import io.leveret.node.cluster.replication.core.RestoreOrigins;
+import io.leveret.node.cluster.replication.core.RestorePublishIds;
 import java.util.List;
 
 /**
@@ -13,7 +13,7 @@ import java.util.List;
  */
 public record RestorePage(long restore, long first, List<SavedMessage> messages) {
     public RestorePage {
-        if (restore < 0 || restore >= RestoreOrigins.IDS || first < 1) {
+        if (restore < 0 || restore >= RestorePublishIds.IDS || first < 1) {
             throw new IllegalArgumentException("a restore needs an id from 0 to below 2^62, and numbers from 1");
         }
     }

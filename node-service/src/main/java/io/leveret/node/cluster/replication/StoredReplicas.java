@@ -2,17 +2,17 @@ package io.leveret.node.cluster.replication;
 
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.message.Message;
-import io.leveret.node.broker.queue.LiveMessage;
-import io.leveret.node.broker.queue.LiveMessages;
-import io.leveret.node.cluster.metadata.Retention;
+import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.broker.queue.core.LiveMessages;
+import io.leveret.node.cluster.metadata.ReplicaRetentionPolicy;
 import io.leveret.node.cluster.raft.StoredMetadata;
 import io.leveret.node.cluster.replication.core.ReplicaRecordCodec;
 import io.leveret.node.cluster.replication.core.ReplicaState;
 import io.leveret.node.journal.Journal;
 import io.leveret.node.journal.ReadCallback;
 import io.leveret.node.journal.RecoveryReport;
-import io.leveret.node.setaside.SetAside;
 import io.leveret.node.setaside.SetAsideQueue;
+import io.leveret.node.setaside.SetAsideStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The replicas that were read back from a journal and are not open. It carries out the verdicts of {@link Retention}. One
+ * The replicas that were read back from a journal and are not open. It carries out the verdicts of {@link ReplicaRetentionPolicy}. One
  * thread at a time, which it blocks while it sets messages aside.
  */
 public final class StoredReplicas {
@@ -41,7 +41,7 @@ public final class StoredReplicas {
     private static final int ID_LETTERS = 8;
 
     private final Journal journal;
-    private final DamagedReplicas damaged;
+    private final CorruptReplicas damaged;
     /** By generation. */
     private final Map<Long, ReplicaState> states;
 
@@ -53,11 +53,11 @@ public final class StoredReplicas {
         this.journal = journal;
         RecoveryReport report = journal.recover(recovery);
         this.states = recovery.finish();
-        this.damaged = new DamagedReplicas(Map.copyOf(recovery.damaged()), report.isWholeDamaged());
+        this.damaged = new CorruptReplicas(Map.copyOf(recovery.damaged()), report.isWholeDamaged());
         states.keySet().forEach(each -> incarnations.put(each, recovery.incarnation(each)));
     }
 
-    DamagedReplicas damaged() {
+    CorruptReplicas damaged() {
         return damaged;
     }
 
@@ -66,12 +66,12 @@ public final class StoredReplicas {
     }
 
     /** @param names tells the names of the queues */
-    public List<Retention.Stored> list(StoredMetadata names) {
-        List<Retention.Stored> all = new ArrayList<>();
+    public List<ReplicaRetentionPolicy.StoredReplica> list(StoredMetadata names) {
+        List<ReplicaRetentionPolicy.StoredReplica> all = new ArrayList<>();
         new TreeMap<>(states).forEach((generation, state) -> {
             long incarnation = incarnations.getOrDefault(generation, 0L);
             QueueDefinition queue = names.queues().get(incarnation);
-            all.add(new Retention.Stored(
+            all.add(new ReplicaRetentionPolicy.StoredReplica(
                     generation,
                     incarnation,
                     queue == null ? null : queue.name(),
@@ -88,7 +88,11 @@ public final class StoredReplicas {
 
     /** Copies the messages of a replica, which stays in the journal. */
     public SetAsideQueue copyTo(
-            SetAside folder, Retention.Stored replica, UUID storeId, StoredMetadata names, String reason)
+            SetAsideStore folder,
+            ReplicaRetentionPolicy.StoredReplica replica,
+            UUID storeId,
+            StoredMetadata names,
+            String reason)
             throws IOException {
         ReplicaState state = Objects.requireNonNull(states.get(replica.generation()));
         String content = storeId + " " + replica.generation() + " " + state.end() + " " + replica.messages();
@@ -99,7 +103,7 @@ public final class StoredReplicas {
                 id + Long.toHexString(replica.generation()),
                 names.queues().get(replica.incarnation()),
                 reason,
-                new Reading(replica, state.queue().live()));
+                new MessageReader(replica, state.queue().live()));
         if (copied.messages() < replica.messages()) {
             LOG.error(
                     "set aside {}; another {} were corrupt on disk, and are lost",
@@ -110,22 +114,22 @@ public final class StoredReplicas {
     }
 
     /** Reads the messages of one replica from the journal. */
-    private final class Reading implements SetAside.Source {
-        private final Retention.Stored replica;
+    private final class MessageReader implements SetAsideStore.Source {
+        private final ReplicaRetentionPolicy.StoredReplica replica;
         private final LiveMessages live;
         private @Nullable LiveMessage next;
         private long count;
         private long unloggedBytes;
 
-        Reading(Retention.Stored replica, LiveMessages live) {
+        MessageReader(ReplicaRetentionPolicy.StoredReplica replica, LiveMessages live) {
             this.replica = replica;
             this.live = live;
             this.next = live.first();
         }
 
         @Override
-        public List<SetAside.Kept> next() {
-            List<SetAside.Kept> found = new ArrayList<>();
+        public List<SetAsideStore.StoredMessage> next() {
+            List<SetAsideStore.StoredMessage> found = new ArrayList<>();
             while (found.isEmpty() && next != null) {
                 read(page(), found);
             }
@@ -149,7 +153,7 @@ public final class StoredReplicas {
             return page;
         }
 
-        private void read(List<LiveMessage> page, List<SetAside.Kept> found) {
+        private void read(List<LiveMessage> page, List<SetAsideStore.StoredMessage> found) {
             CompletableFuture<Boolean> finished = new CompletableFuture<>();
             journal.read(
                     replica.generation(),
@@ -159,7 +163,7 @@ public final class StoredReplicas {
                         public void record(int index, int type, ByteBuffer payload) {
                             Message message = ReplicaRecordCodec.tail(ReplicaRecordCodec.decode(payload));
                             if (message != null) {
-                                found.add(new SetAside.Kept(
+                                found.add(new SetAsideStore.StoredMessage(
                                         message, page.get(index).expiresAtMillis()));
                             }
                         }

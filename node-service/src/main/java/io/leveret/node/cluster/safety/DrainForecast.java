@@ -5,7 +5,7 @@ import io.leveret.model.QueueName;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
-import io.leveret.node.cluster.placement.MirrorPlacement;
+import io.leveret.node.cluster.placement.PlacementPlanner;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,8 +19,9 @@ public record DrainForecast(int moving, List<QueueName> staying) {
 
     /** @param isSynchronising whether all mirrors are going to be synchronised */
     public static DrainForecast of(ClusterImage image, NodeName node, boolean isSynchronising) {
-        Safety drained = new Safety(image.apply(image.index() + 1, new ClusterCommand.SetDraining(node, true))
-                .image());
+        SafetyAnalysis drained =
+                new SafetyAnalysis(image.apply(image.index() + 1, new ClusterCommand.SetDraining(node, true))
+                        .image());
         int moving = 0;
         List<QueueName> staying = new ArrayList<>();
         for (QueuePlacement queue : image.placements().values()) {
@@ -28,7 +29,7 @@ public record DrainForecast(int moving, List<QueueName> staying) {
                 continue;
             }
             List<NodeName> able = isSynchronising ? queue.nodes() : queue.inSync();
-            if (MirrorPlacement.successor(
+            if (PlacementPlanner.successor(
                             drained.loads(), queue, drained.of(queue).mirroring(), able)
                     == null) {
                 staying.add(queue.queue());

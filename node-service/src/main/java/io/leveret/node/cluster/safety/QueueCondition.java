@@ -8,7 +8,7 @@ import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
-import io.leveret.node.cluster.placement.MirrorPlacement;
+import io.leveret.node.cluster.placement.PlacementPlanner;
 import io.leveret.node.cluster.placement.PlannedLoads;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +59,7 @@ public record QueueCondition(
 
     /** The nodes that the policy asks for, the leader first. */
     List<NodeName> target() {
-        return MirrorPlacement.target(loads, placement, mirroring());
+        return PlacementPlanner.target(loads, placement, mirroring());
     }
 
     /** Whether the queue has a mirror, or should have one. */

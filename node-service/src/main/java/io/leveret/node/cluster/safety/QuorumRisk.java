@@ -29,7 +29,8 @@ public record QuorumRisk(String reason, List<QueueCondition> queues, boolean isL
         }
         List<NodeName> down =
                 others.stream().filter(each -> !image.isLive(each)).toList();
-        Forecast forecast = new Forecast(image, connectivity, Forecast.Departure.STOP, List.of(node));
+        DepartureForecast forecast =
+                new DepartureForecast(image, connectivity, DepartureForecast.Departure.STOP, List.of(node));
         List<QueueCondition> queues = forecast.quorumCritical();
         if (!forecast.remainingProblems().isEmpty()) {
             return new QuorumRisk(NETWORK_PROBLEMS, queues, false);

@@ -36,25 +36,25 @@ public final class SafetyLog implements MetadataListener {
     private static final int NAMED_MAX = 5;
 
     private final MetadataStore store;
-    private final Lacking lacking;
+    private final MissingMessageCounter lacking;
     private final SerialExecutor executor;
     private @Nullable Cancellable reminder;
 
     /** Asks a local leader about how many messages it lacks; 0 if that is unknown. */
-    public interface Lacking {
+    public interface MissingMessageCounter {
         CompletionStage<Long> of(QueueName queue);
     }
 
     private record Failover(Promotion.Kind kind, @Nullable NodeName from) {}
 
-    private SafetyLog(MetadataStore store, Lacking lacking, SerialExecutor executor) {
+    private SafetyLog(MetadataStore store, MissingMessageCounter lacking, SerialExecutor executor) {
         this.lacking = lacking;
         this.store = store;
         this.executor = executor;
     }
 
     /** It ends with the executor. */
-    public static void start(MetadataStore store, Lacking lacking, SerialExecutor executor) {
+    public static void start(MetadataStore store, MissingMessageCounter lacking, SerialExecutor executor) {
         SafetyLog log = new SafetyLog(store, lacking, executor);
         store.addListener(log);
         executor.execute(() -> log.remindIn(REMINDER_NANOS));
@@ -100,7 +100,7 @@ public final class SafetyLog implements MetadataListener {
     private void remind() {
         remindIn(REMINDER_NANOS);
         ClusterImage image = store.cluster();
-        new Safety(image).incomplete().forEach((node, all) -> {
+        new SafetyAnalysis(image).incomplete().forEach((node, all) -> {
             List<QueueName> queues =
                     all.stream().filter(each -> isOwn(image.placement(each))).toList();
             if (!queues.isEmpty()) {

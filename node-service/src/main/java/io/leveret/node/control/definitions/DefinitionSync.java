@@ -1,14 +1,14 @@
 package io.leveret.node.control.definitions;
 
 import io.leveret.model.VhostName;
-import io.leveret.node.bridge.ApiAddress;
-import io.leveret.node.bridge.FollowedDefinitions;
+import io.leveret.node.bridge.RemoteDefinitionsImporter;
 import io.leveret.node.bridge.migration.MigrationException;
 import io.leveret.node.bridge.migration.SourceClusterApi;
+import io.leveret.node.bridge.plan.ApiAddress;
 import io.leveret.node.broker.definitions.Definitions;
-import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.Json;
-import io.leveret.node.control.scope.ControlScope;
+import io.leveret.node.control.spi.ControlContext;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,17 +25,17 @@ import tools.jackson.databind.node.ObjectNode;
  * and permissions, and the users who have these. Parameters stay there, because a shovel must not run in both places.
  * Nothing is deleted here. Otherwise a cluster that has lost its disks, and starts empty, would empty this one.
  */
-public final class DefinitionSync implements FollowedDefinitions {
+public final class DefinitionSync implements RemoteDefinitionsImporter {
     private static final String PERMISSIONS = "permissions";
     private static final List<String> OF_VHOST =
             List.of(PERMISSIONS, "topic_permissions", "policies", "queues", "exchanges", "bindings");
 
-    private final ControlScope scope;
+    private final ControlContext scope;
 
     /** Bound: the addresses that operators have set since the start of this node. */
     private final Map<ApiAddress, SourceClusterApi> clusters = new ConcurrentHashMap<>();
 
-    public DefinitionSync(ControlScope scope) {
+    public DefinitionSync(ControlContext scope) {
         this.scope = scope;
     }
 
@@ -61,7 +61,7 @@ public final class DefinitionSync implements FollowedDefinitions {
             return faults.isEmpty() ? null : faults.get(0);
         } catch (MigrationException e) {
             return String.valueOf(e.getMessage());
-        } catch (ControlRefusal e) {
+        } catch (ControlApiException e) {
             return e.reason();
         }
     }

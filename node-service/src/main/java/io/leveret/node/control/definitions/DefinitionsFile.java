@@ -2,7 +2,7 @@ package io.leveret.node.control.definitions;
 
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.auth.PasswordHash;
-import io.leveret.node.control.resource.OverviewResource;
+import io.leveret.node.control.resource.broker.OverviewResource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

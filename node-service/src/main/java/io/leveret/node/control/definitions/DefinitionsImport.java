@@ -12,8 +12,8 @@ import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.control.definitions.ImportPlan.Step;
 import io.leveret.node.control.http.Await;
-import io.leveret.node.control.http.ControlRefusal;
-import io.leveret.node.control.scope.ControlScope;
+import io.leveret.node.control.http.ControlApiException;
+import io.leveret.node.control.spi.ControlContext;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -63,16 +63,17 @@ public final class DefinitionsImport {
     }
 
     /** @param importer gets all permissions in new vhosts; null for nobody */
-    public static DefinitionsImport plan(ControlScope scope, DefinitionsFile file, @Nullable UserName importer) {
+    public static DefinitionsImport plan(ControlContext scope, DefinitionsFile file, @Nullable UserName importer) {
         ClusterImage cluster = Await.result(scope.store().clusterUpToDate());
         Set<String> nodes = Stream.concat(cluster.nodes().keySet().stream(), cluster.addresses().keySet().stream())
                 .map(NodeName::value)
                 .collect(Collectors.toSet());
         ImportPlan plan = new ImportPlan(cluster.definitions());
-        ImportedSettings settings = new ImportedSettings(file, plan, new ImportNotes(nodes), new FeatureFlags(cluster));
-        new ImportedAccess(file, plan, scope.newVhosts(), scope.randomness()).read(importer);
+        SettingsImportPlanner settings =
+                new SettingsImportPlanner(file, plan, new ImportNotes(nodes), new FeatureFlags(cluster));
+        new AccessImportPlanner(file, plan, scope.newVhosts(), scope.randomness()).read(importer);
         settings.readBeforeQueues();
-        new ImportedTopology(plan).read(file);
+        new TopologyImportPlanner(plan).read(file);
         settings.readAfterQueues();
         ImportNotes.onMatches(file.entries("policies"), plan.image());
         PolicyReview review = new PolicyReview(file, plan.image(), dataNodes(cluster));
@@ -161,9 +162,9 @@ public final class DefinitionsImport {
             try {
                 refusals = propose(steps, author);
                 break;
-            } catch (ControlRefusal e) {
+            } catch (ControlApiException e) {
                 if (attempt == ATTEMPTS_MAX) {
-                    throw ControlRefusal.unknownOutcome(
+                    throw ControlApiException.unknownOutcome(
                             "the import stopped at " + steps.get(0).entry().place() + ": " + e.reason()
                                     + ". Import the file again to add the rest");
                 }
@@ -179,7 +180,7 @@ public final class DefinitionsImport {
             return;
         }
         if (!step.change().applyTo(store.image()).outcome().isRefused()) {
-            throw ControlRefusal.badRequest("the import stopped at "
+            throw ControlApiException.badRequest("the import stopped at "
                     + step.entry().place() + ": " + reason + ". Then import the file again to add the rest");
         }
         step.entry().skip("the cluster has changed during the import: " + reason);
@@ -194,7 +195,7 @@ public final class DefinitionsImport {
             Outcome.Refusal refusal = Await.result(outcomes.get(i)).refusal();
             if (refusal != null) {
                 switch (refusal.kind()) {
-                    case STALE, UNAVAILABLE -> throw ControlRefusal.unavailable(refusal.reason());
+                    case STALE, UNAVAILABLE -> throw ControlApiException.unavailable(refusal.reason());
                     default -> refusals.put(steps.get(i), refusal.reason());
                 }
             }

@@ -3,13 +3,13 @@ package io.leveret.node.control.definitions;
 import io.leveret.model.VhostName;
 import io.leveret.model.view.ImportProgress;
 import io.leveret.model.view.ImportReport;
-import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.Await;
-import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.http.Routes;
-import io.leveret.node.control.resource.Resources;
+import io.leveret.node.control.resource.ResourceContext;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,12 +19,12 @@ import tools.jackson.databind.JsonNode;
 
 /** Exports and imports definitions: see {@code docs/reference/definitions.md}. */
 public final class DefinitionsResource {
-    private final Resources resources;
+    private final ResourceContext resources;
 
     /** The imports of this node. Bound: one for each thread of the HTTP server. */
     private final Map<ControlRequest, ImportProgress> underWay = new ConcurrentHashMap<>();
 
-    public DefinitionsResource(Resources resources) {
+    public DefinitionsResource(ResourceContext resources) {
         this.resources = resources;
     }
 
@@ -32,37 +32,37 @@ public final class DefinitionsResource {
         routes.add(
                         "GET",
                         "definitions",
-                        request -> Answer.of(DefinitionsExport.all(
+                        request -> HandlerResponse.of(DefinitionsExport.all(
                                 resources.cluster().image().definitions(),
                                 resources.scope().version())))
                 .add("GET", "definitions/{vhost}", this::exportVhost)
                 .add("POST", "definitions", request -> importAll(request, null))
                 .add("POST", "definitions/{vhost}", this::importVhost)
-                .add("GET", "imports", request -> Answer.of(importsOfAllNodes()))
-                .add("GET", "node/imports", request -> Answer.of(List.copyOf(underWay.values())));
+                .add("GET", "imports", request -> HandlerResponse.of(importsOfAllNodes()))
+                .add("GET", "node/imports", request -> HandlerResponse.of(List.copyOf(underWay.values())));
     }
 
     private List<ImportProgress> importsOfAllNodes() {
         return resources.cluster().ofAllNodes(underWay.values(), "/node/imports", ImportProgress.class);
     }
 
-    private Answer exportVhost(ControlRequest request) {
+    private HandlerResponse exportVhost(ControlRequest request) {
         var image = resources.cluster().image().definitions();
         if (image.vhost(request.vhost()) == null) {
-            throw ControlRefusal.badRequest("vhost_not_found");
+            throw ControlApiException.badRequest("vhost_not_found");
         }
-        return Answer.of(DefinitionsExport.of(image, request.vhost()));
+        return HandlerResponse.of(DefinitionsExport.of(image, request.vhost()));
     }
 
-    private Answer importVhost(ControlRequest request) {
+    private HandlerResponse importVhost(ControlRequest request) {
         if (resources.cluster().image().definitions().vhost(request.vhost()) == null) {
-            throw ControlRefusal.noVhost();
+            throw ControlApiException.noVhost();
         }
         return importAll(request, request.vhost());
     }
 
     /** @param only the vhost of all objects in the file; null when each object names its own */
-    private Answer importAll(ControlRequest request, @Nullable VhostName only) {
+    private HandlerResponse importAll(ControlRequest request, @Nullable VhostName only) {
         String node = resources.scope().store().localNode().value();
         BiConsumer<Integer, Integer> progress =
                 (done, total) -> underWay.put(request, new ImportProgress(node, request.author(), done, total));
@@ -74,10 +74,11 @@ public final class DefinitionsResource {
         }
     }
 
-    private Answer importAll(ControlRequest request, @Nullable VhostName only, BiConsumer<Integer, Integer> progress) {
+    private HandlerResponse importAll(
+            ControlRequest request, @Nullable VhostName only, BiConsumer<Integer, Integer> progress) {
         JsonNode file = Json.parse(request.body());
         if (!file.isObject()) {
-            throw ControlRefusal.badRequest("failed_to_parse_json");
+            throw ControlApiException.badRequest("failed_to_parse_json");
         }
         DefinitionsFile objects = new DefinitionsFile(only).add("", file);
         DefinitionsImport planned = DefinitionsImport.plan(
@@ -88,12 +89,12 @@ public final class DefinitionsResource {
         boolean isReported = isDryRun || request.flag("report");
         if (planned.isRefused()) {
             ImportReport report = planned.report();
-            ControlRefusal refusal = ControlRefusal.badRequest(String.join("\n", report.faults()));
+            ControlApiException refusal = ControlApiException.badRequest(String.join("\n", report.faults()));
             Map<String, Object> body = refusal.body();
             if (isReported) {
                 body.put("report", report);
             }
-            return new Answer(refusal.status(), body, Map.of());
+            return new HandlerResponse(refusal.status(), body, Map.of());
         }
         if (!isDryRun) {
             planned.apply(request.author(), done -> progress.accept(done, planned.changes()))
@@ -101,6 +102,6 @@ public final class DefinitionsResource {
             // Objects that already existed were not submitted, and an earlier import of them may still be under way.
             Await.result(resources.writable().store().whenPropagated());
         }
-        return isReported ? Answer.of(planned.report()) : Answer.done();
+        return isReported ? HandlerResponse.of(planned.report()) : HandlerResponse.done();
     }
 }

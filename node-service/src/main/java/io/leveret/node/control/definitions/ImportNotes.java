@@ -5,7 +5,7 @@ import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.QueueDefinition;
-import io.leveret.node.bridge.BrokerAddress;
+import io.leveret.node.bridge.plan.BrokerAddress;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.PolicyMatcher;
 import java.util.HashMap;

@@ -5,7 +5,7 @@ import io.leveret.model.view.ImportedObject.Result;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.Outcome;
-import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.ControlApiException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -49,7 +49,7 @@ final class ImportPlan {
                 if (!each.isLeftOut()) {
                     reader.accept(each);
                 }
-            } catch (IllegalArgumentException | ControlRefusal e) {
+            } catch (IllegalArgumentException | ControlApiException e) {
                 each.refuse(String.valueOf(e.getMessage()));
             }
         }
@@ -88,7 +88,7 @@ final class ImportPlan {
     }
 
     private void add(ImportEntry entry, DefinitionChange change, Result ifNew, Consumer<String> otherwise) {
-        DefinitionChange.Applied applied = change.applyTo(image);
+        DefinitionChange.AppliedChange applied = change.applyTo(image);
         Outcome outcome = applied.outcome();
         if (outcome.isRefused()) {
             otherwise.accept(outcome.requireRefusal().reason());

@@ -22,8 +22,8 @@ import tools.jackson.databind.JsonNode;
 
 /** Compares the policy and the mirrors that a queue of one vhost has at the source with those that it gets here. Pure. */
 final class PolicyComparison {
-    private final Kind policies;
-    private final Kind operatorPolicies;
+    private final PolicyGroup policies;
+    private final PolicyGroup operatorPolicies;
     private final PolicyMatcher matcher;
     private final Set<NodeName> dataNodes;
 
@@ -32,7 +32,7 @@ final class PolicyComparison {
      *
      * @param field where {@code /api/queues} names the one that applies
      */
-    private record Kind(String word, String field, SourcePolicies there, Map<String, PolicyDefinition> here) {}
+    private record PolicyGroup(String word, String field, SourcePolicies there, Map<String, PolicyDefinition> here) {}
 
     /** @param image the definitions after the import */
     PolicyComparison(
@@ -41,9 +41,9 @@ final class PolicyComparison {
             DefinitionsImage image,
             VhostName vhost,
             Set<NodeName> dataNodes) {
-        this.policies = new Kind("policy", "policy", policies, image.policies(vhost));
+        this.policies = new PolicyGroup("policy", "policy", policies, image.policies(vhost));
         this.operatorPolicies =
-                new Kind("operator policy", "operator_policy", operatorPolicies, image.operatorPolicies(vhost));
+                new PolicyGroup("operator policy", "operator_policy", operatorPolicies, image.operatorPolicies(vhost));
         this.matcher = new PolicyMatcher(this.policies.here.values(), this.operatorPolicies.here.values());
         this.dataNodes = dataNodes;
     }
@@ -81,7 +81,7 @@ final class PolicyComparison {
         return sentences.isEmpty() ? null : joined(sentences);
     }
 
-    private static List<PolicyDefinition> candidates(Kind kind, QueueDefinition queue, JsonNode observed) {
+    private static List<PolicyDefinition> candidates(PolicyGroup kind, QueueDefinition queue, JsonNode observed) {
         return kind.there.candidates(queue, observed.path(kind.field).asString(""));
     }
 
@@ -99,7 +99,7 @@ final class PolicyComparison {
 
     private static void addChoice(
             List<String> causes,
-            Kind kind,
+            PolicyGroup kind,
             List<PolicyDefinition> there,
             @Nullable String here,
             QueueDefinition queue) {
@@ -119,7 +119,7 @@ final class PolicyComparison {
     }
 
     private static String cause(
-            Kind kind, List<PolicyDefinition> there, @Nullable PolicyDefinition here, boolean isQuorum) {
+            PolicyGroup kind, List<PolicyDefinition> there, @Nullable PolicyDefinition here, boolean isQuorum) {
         for (PolicyDefinition lost : there) {
             if (!lost.equals(kind.here.get(lost.name()))) {
                 return "'" + lost.name() + "' cannot be imported. Correct it first";

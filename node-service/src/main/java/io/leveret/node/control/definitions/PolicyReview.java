@@ -80,7 +80,8 @@ final class PolicyReview {
     private SourcePolicies source(VhostName vhost, List<ImportEntry> entries, boolean isOperator) {
         List<PolicyDefinition> policies = new ArrayList<>();
         for (ImportEntry each : entries) {
-            JsonNode json = isOperator ? ImportedSettings.asObject(each.json().path("value")) : each.json();
+            JsonNode json =
+                    isOperator ? SettingsImportPlanner.asObject(each.json().path("value")) : each.json();
             policies.add(SourcePolicies.read(vhost, each.optional(NAME), json));
         }
         return new SourcePolicies(policies, file.isFromLeveret());

@@ -29,10 +29,10 @@ public final class Await {
         } catch (ExecutionException e) {
             throw refusal(e.getCause() == null ? e : e.getCause());
         } catch (TimeoutException e) {
-            throw ControlRefusal.unknownOutcome(Causes.timedOut("request", Duration.ofSeconds(SECONDS_MAX)));
+            throw ControlApiException.unknownOutcome(Causes.timedOut("request", Duration.ofSeconds(SECONDS_MAX)));
         } catch (InterruptedException e) {
             Interruption.keep();
-            throw ControlRefusal.unknownOutcome("this node is stopping");
+            throw ControlApiException.unknownOutcome("this node is stopping");
         }
     }
 
@@ -49,12 +49,12 @@ public final class Await {
         return outcome;
     }
 
-    private static ControlRefusal refusal(Outcome.Refusal refusal) {
+    private static ControlApiException refusal(Outcome.Refusal refusal) {
         return switch (refusal.kind()) {
-            case NOT_FOUND -> ControlRefusal.notFound();
-            case ACCESS_REFUSED -> ControlRefusal.accessRefused();
-            case STALE, UNAVAILABLE -> ControlRefusal.unavailable(refusal.reason());
-            case PRECONDITION_FAILED, RESOURCE_LOCKED -> ControlRefusal.badRequest(refusal.reason());
+            case NOT_FOUND -> ControlApiException.notFound();
+            case ACCESS_REFUSED -> ControlApiException.accessRefused();
+            case STALE, UNAVAILABLE -> ControlApiException.unavailable(refusal.reason());
+            case PRECONDITION_FAILED, RESOURCE_LOCKED -> ControlApiException.badRequest(refusal.reason());
         };
     }
 
@@ -63,34 +63,34 @@ public final class Await {
             return refusal(refused);
         }
         if (fault instanceof AccessRefusedException refused) {
-            return ControlRefusal.of(refused);
+            return ControlApiException.of(refused);
         }
         if (fault instanceof DefinitionsUnavailableException) {
-            return ControlRefusal.unknownOutcome(String.valueOf(fault.getMessage()));
+            return ControlApiException.unknownOutcome(String.valueOf(fault.getMessage()));
         }
         if (fault instanceof QueueUnavailableException) {
-            return ControlRefusal.badRequest(String.valueOf(fault.getMessage()));
+            return ControlApiException.badRequest(String.valueOf(fault.getMessage()));
         }
         if (fault instanceof LoginsOverloadedException) {
-            return ControlRefusal.unavailable(String.valueOf(fault.getMessage()));
+            return ControlApiException.unavailable(String.valueOf(fault.getMessage()));
         }
         if (fault instanceof ConnectException) {
-            return ControlRefusal.unavailable(Causes.describe(fault));
+            return ControlApiException.unavailable(Causes.describe(fault));
         }
         if (fault instanceof IOException) {
-            return ControlRefusal.unknownOutcome(Causes.describe(fault));
+            return ControlApiException.unknownOutcome(Causes.describe(fault));
         }
         return fault instanceof RuntimeException runtime ? runtime : new IllegalStateException(fault);
     }
 
-    private static ControlRefusal refusal(BrokerException refused) {
+    private static ControlApiException refusal(BrokerException refused) {
         String reason = String.valueOf(refused.getMessage());
         return switch (refused.kind()) {
-            case NOT_FOUND -> new ControlRefusal(404, "not_found", reason);
-            case ACCESS_REFUSED -> ControlRefusal.accessRefused();
-            case RESOURCE_ERROR -> ControlRefusal.unavailable(reason);
-            case INTERNAL_ERROR -> ControlRefusal.unknownOutcome(reason);
-            default -> ControlRefusal.badRequest(reason);
+            case NOT_FOUND -> new ControlApiException(404, "not_found", reason);
+            case ACCESS_REFUSED -> ControlApiException.accessRefused();
+            case RESOURCE_ERROR -> ControlApiException.unavailable(reason);
+            case INTERNAL_ERROR -> ControlApiException.unknownOutcome(reason);
+            default -> ControlApiException.badRequest(reason);
         };
     }
 }

@@ -3,7 +3,7 @@ package io.leveret.node.control.http;
 import io.leveret.model.ShortString;
 import io.leveret.model.json.LenientJson;
 import io.leveret.node.broker.message.FieldTableCodec;
-import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.HeapBudget;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -26,18 +26,18 @@ final class BodyLimits {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 check(token, parser);
                 if (parser.streamReadContext().getNestingDepth() > depthMax) {
-                    throw ControlRefusal.badRequest(
+                    throw ControlApiException.badRequest(
                             "not_json: objects and lists are nested more than " + depthMax + " deep");
                 }
                 tokens++;
             }
         } catch (JacksonException e) {
-            throw ControlRefusal.badRequest("not_json");
+            throw ControlApiException.badRequest("not_json");
         }
         long needed = tokens * HEAP_BYTES_PER_TOKEN;
-        long most = HeapShare.DEFINITIONS.of(heapBytes);
+        long most = HeapBudget.DEFINITIONS.of(heapBytes);
         if (needed > most) {
-            throw new ControlRefusal(
+            throw new ControlApiException(
                     413,
                     "too_large",
                     "the request body needs a node with a heap of " + ((needed * (heapBytes / most)) >> 20)
@@ -51,10 +51,10 @@ final class BodyLimits {
                 ? parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER
                 : token == JsonToken.VALUE_NUMBER_FLOAT && Double.isInfinite(parser.getDoubleValue());
         if (isTooLarge) {
-            throw ControlRefusal.badRequest("the number at " + place(parser) + " does not fit into 64 bits");
+            throw ControlApiException.badRequest("the number at " + place(parser) + " does not fit into 64 bits");
         }
         if (token == JsonToken.PROPERTY_NAME && !ShortString.fits(parser.currentName())) {
-            throw ControlRefusal.badRequest(
+            throw ControlApiException.badRequest(
                     "a name is longer than " + ShortString.BYTES_MAX + " bytes, at " + place(parser));
         }
     }

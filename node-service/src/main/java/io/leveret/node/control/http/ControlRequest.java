@@ -44,7 +44,7 @@ public record ControlRequest(
         try {
             return new VhostName(part("vhost"));
         } catch (IllegalArgumentException e) {
-            throw ControlRefusal.notFound();
+            throw ControlApiException.notFound();
         }
     }
 
@@ -62,7 +62,7 @@ public record ControlRequest(
     public JsonNode json() {
         JsonNode json = Json.parse(body);
         if (!json.isObject()) {
-            throw ControlRefusal.badRequest("not_json");
+            throw ControlApiException.badRequest("not_json");
         }
         return json;
     }
@@ -76,7 +76,7 @@ public record ControlRequest(
     public JsonNode required(String member) {
         JsonNode value = json().path(member);
         if (value.isMissingNode()) {
-            throw ControlRefusal.badRequest("[{key_missing," + member + "}]");
+            throw ControlApiException.badRequest("[{key_missing," + member + "}]");
         }
         return value;
     }

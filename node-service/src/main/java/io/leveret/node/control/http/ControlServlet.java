@@ -6,7 +6,7 @@ import io.leveret.model.control.ControlVersion;
 import io.leveret.model.control.Receivers;
 import io.leveret.model.timeline.TimelineEntry;
 import io.leveret.node.broker.auth.Login;
-import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.HeapBudget;
 import io.leveret.node.runtime.MessagePool;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
@@ -65,31 +65,31 @@ public final class ControlServlet extends HttpServlet {
     }
 
     @SuppressWarnings("IllegalCatch") // an executor edge: a fault of ours answers 500 and harms no other request
-    private Answer answered(HttpServletRequest request, RequestMemory share) throws IOException {
+    private HandlerResponse answered(HttpServletRequest request, RequestMemory share) throws IOException {
         try {
             return answer(request, share);
-        } catch (ControlRefusal e) {
+        } catch (ControlApiException e) {
             if (e.status() != UNSIGNED) { // a client that still sends would not see the answer
                 request.getInputStream().transferTo(OutputStream.nullOutputStream());
             }
-            return new Answer(
+            return new HandlerResponse(
                     e.status(),
                     e.body(),
                     e.status() == Receivers.MISDIRECTED
                             ? guard.introduction(header(request, ControlSignature.NONCE_HEADER))
                             : Map.of());
         } catch (RuntimeException e) {
-            ControlRefusal refusal = ControlRefusal.in(e);
+            ControlApiException refusal = ControlApiException.in(e);
             if (refusal != null) {
                 LOG.debug("refused {} {}", request.getMethod(), request.getRequestURI(), e);
-                return new Answer(refusal.status(), refusal.body(), Map.of());
+                return new HandlerResponse(refusal.status(), refusal.body(), Map.of());
             }
             LOG.error("control API request {} {} failed", request.getMethod(), request.getRequestURI(), e);
-            return new Answer(500, new ApiError("internal_error", e.toString()), Map.of());
+            return new HandlerResponse(500, new ApiError("internal_error", e.toString()), Map.of());
         }
     }
 
-    private Answer answer(HttpServletRequest request, RequestMemory share) throws IOException {
+    private HandlerResponse answer(HttpServletRequest request, RequestMemory share) throws IOException {
         String query = request.getQueryString();
         String target = request.getRequestURI() + (query == null ? "" : "?" + query);
         String user = header(request, ControlSignature.USER_HEADER);
@@ -107,14 +107,14 @@ public final class ControlServlet extends HttpServlet {
                 header(request, ControlSignature.SIGNATURE_HEADER));
         int version = ControlVersion.of(request.getHeader(ControlVersion.HEADER));
         if (!ControlVersion.isSupported(version)) {
-            throw ControlRefusal.badRequest(
+            throw ControlApiException.badRequest(
                     "the caller has version " + version + " of the control API, and this node has "
                             + ControlVersion.CURRENT + ". Use programs that are at most one release apart");
         }
         byte[] body = given.isEmpty() ? unsigned : body(request, digest, share);
         List<String> path = segments(request.getRequestURI());
         Routes.Match match = routes.find(request.getMethod(), path);
-        BodyLimits.check(body, path.get(0).equals("definitions"), HeapShare.heapBytes());
+        BodyLimits.check(body, path.get(0).equals("definitions"), HeapBudget.heapBytes());
         ControlRequest signed = new ControlRequest(
                 request.getMethod(), match.parts(), query(query), headers(request), body, login(user), share);
         return match.handler().handle(signed);
@@ -124,11 +124,11 @@ public final class ControlServlet extends HttpServlet {
     private static byte[] body(HttpServletRequest request, String digest, RequestMemory share) throws IOException {
         long length = Math.max(0, request.getContentLengthLong());
         if (length > BODY_BYTES_MAX) {
-            throw new ControlRefusal(
+            throw new ControlApiException(
                     413, "too_large", "the request body exceeds the limit of " + BODY_BYTES_MAX + " bytes");
         }
         if (length > SMALL_BODY_BYTES && !share.take(length)) {
-            throw ControlRefusal.unavailable("too many large requests are in progress");
+            throw ControlApiException.unavailable("too many large requests are in progress");
         }
         byte[] body = request.getInputStream().readNBytes((int) length);
         if (!ControlSignature.digest(body).equals(digest)) {
@@ -182,11 +182,11 @@ public final class ControlServlet extends HttpServlet {
             // In a path a plus sign has no special meaning.
             return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw ControlRefusal.badRequest("invalid percent-encoding in the path or query");
+            throw ControlApiException.badRequest("invalid percent-encoding in the path or query");
         }
     }
 
-    private static void write(Answer answer, HttpServletResponse response) throws IOException {
+    private static void write(HandlerResponse answer, HttpServletResponse response) throws IOException {
         response.setStatus(answer.status());
         answer.headers().forEach(response::setHeader);
         if (answer.body() != null) {

@@ -26,7 +26,7 @@ public final class Json {
     public static final JsonMapper MAPPER = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-            .addModule(new SimpleModule().addSerializer(byte[].class, new BytesAsText()))
+            .addModule(new SimpleModule().addSerializer(byte[].class, new ByteArraySerializer()))
             .build();
 
     private Json() {}
@@ -38,7 +38,7 @@ public final class Json {
         try {
             return MAPPER.readTree(body);
         } catch (JacksonException e) {
-            throw ControlRefusal.badRequest("not_json");
+            throw ControlApiException.badRequest("not_json");
         }
     }
 
@@ -46,7 +46,7 @@ public final class Json {
         try {
             return MAPPER.treeToValue(json, type);
         } catch (JacksonException e) {
-            throw ControlRefusal.badRequest(e.getOriginalMessage());
+            throw ControlApiException.badRequest(e.getOriginalMessage());
         }
     }
 
@@ -111,7 +111,7 @@ public final class Json {
         }
     }
 
-    private static final class BytesAsText extends ValueSerializer<byte[]> {
+    private static final class ByteArraySerializer extends ValueSerializer<byte[]> {
         @Override
         public void serialize(byte[] value, JsonGenerator out, SerializationContext context) {
             out.writeString(text(value));

@@ -56,7 +56,7 @@ public final class RequestGuard {
             throw refused("the nonce must have 16 to 100 characters");
         }
         if (!Receivers.isFor(receiver, request.nonce())) {
-            throw new ControlRefusal(
+            throw new ControlApiException(
                     Receivers.MISDIRECTED, "misdirected", "the request was signed for another node process");
         }
         if (!isNew(request.nonce(), now)) {
@@ -93,7 +93,7 @@ public final class RequestGuard {
         return seen.size() < NONCES_MAX && seen.putIfAbsent(nonce, now) == null;
     }
 
-    static ControlRefusal refused(String reason) {
-        return new ControlRefusal(401, ControlSignature.REFUSED, reason);
+    static ControlApiException refused(String reason) {
+        return new ControlApiException(401, ControlSignature.REFUSED, reason);
     }
 }

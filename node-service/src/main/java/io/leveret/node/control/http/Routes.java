@@ -15,7 +15,7 @@ public final class Routes {
     /** Answers a request. It may block, because it does not run on an event loop. */
     @FunctionalInterface
     public interface Handler {
-        Answer handle(ControlRequest request);
+        HandlerResponse handle(ControlRequest request);
     }
 
     /** The handler for a path, with the values of the path's variables. */
@@ -55,7 +55,7 @@ public final class Routes {
     public Routes addForOperator(String method, String path, Handler handler) {
         return add(method, path, request -> {
             if (request.login() != null) {
-                throw ControlRefusal.accessRefused();
+                throw ControlApiException.accessRefused();
             }
             return handler.handle(request);
         });
@@ -78,7 +78,7 @@ public final class Routes {
      * The handler for a request.
      *
      * @param path decoded segments
-     * @throws ControlRefusal when the path does not exist, or not for this method
+     * @throws ControlApiException when the path does not exist, or not for this method
      */
     public Match find(String method, List<String> path) {
         boolean isThere = false;
@@ -89,6 +89,8 @@ public final class Routes {
             }
             isThere |= parts != null;
         }
-        throw isThere ? new ControlRefusal(405, "method_not_allowed", "Method Not Allowed") : ControlRefusal.notFound();
+        throw isThere
+                ? new ControlApiException(405, "method_not_allowed", "Method Not Allowed")
+                : ControlApiException.notFound();
     }
 }

@@ -89,7 +89,7 @@ public final class Tickets {
         }
         String text = Base64.getUrlEncoder().withoutPadding().encodeToString(sealed);
         if (text.length() > AuthenticatedUser.External.TICKET_MAX) {
-            throw ControlRefusal.badRequest("the scopes of user '" + login.user() + "' take " + text.length()
+            throw ControlApiException.badRequest("the scopes of user '" + login.user() + "' take " + text.length()
                     + " characters, and the HTTP API allows " + AuthenticatedUser.External.TICKET_MAX
                     + ". Use fewer scopes, with wildcards");
         }
@@ -101,7 +101,7 @@ public final class Tickets {
         try {
             byte[] sealed = Base64.getUrlDecoder().decode(text);
             if (sealed.length < SALT_BYTES + BLOCK_BYTES) {
-                throw ControlRefusal.loginFailed();
+                throw ControlApiException.loginFailed();
             }
             byte[] json = cipher(Cipher.DECRYPT_MODE, Arrays.copyOf(sealed, SALT_BYTES))
                     .doFinal(sealed, SALT_BYTES, sealed.length - SALT_BYTES);
@@ -109,7 +109,7 @@ public final class Tickets {
             Account account = new Account(new UserName(content.name), content.tags, content.expiry, content.state);
             return new Ticket(new Login(ChainLink.parse(content.link), account, content.peer), content.password);
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw ControlRefusal.loginFailed();
+            throw ControlApiException.loginFailed();
         }
     }
 

@@ -10,26 +10,26 @@ import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.view.MigrationFinding;
 import io.leveret.model.view.MigrationReport;
 import io.leveret.model.view.MigrationView;
-import io.leveret.node.bridge.BrokerAddress;
-import io.leveret.node.bridge.BrokerAddress.InvalidAddressException;
-import io.leveret.node.bridge.migration.LoginReview;
+import io.leveret.node.bridge.migration.ExternalUserCheck;
 import io.leveret.node.bridge.migration.MigrationException;
+import io.leveret.node.bridge.migration.MigrationPlanner;
 import io.leveret.node.bridge.migration.MigrationReview;
-import io.leveret.node.bridge.migration.Migrations;
 import io.leveret.node.bridge.migration.SourceClusterApi;
+import io.leveret.node.bridge.plan.BrokerAddress;
+import io.leveret.node.bridge.plan.BrokerAddress.InvalidAddressException;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.Migration;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.control.definitions.DefinitionsFile;
 import io.leveret.node.control.definitions.DefinitionsImport;
-import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.Await;
-import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.http.Routes;
-import io.leveret.node.control.resource.Resources;
+import io.leveret.node.control.resource.ResourceContext;
 import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.NodeReport.Part;
@@ -58,56 +58,57 @@ public final class MigrationResource {
     private static final long TEST_PAUSE_MILLIS = 100;
     private static final Map<String, Object> TEST_EXPIRES = Map.of("x-expires", TimeUnit.MINUTES.toMillis(1));
 
-    private final Resources resources;
+    private final ResourceContext resources;
     private final NodeClock clock;
 
-    public MigrationResource(Resources resources, NodeClock clock) {
+    public MigrationResource(ResourceContext resources, NodeClock clock) {
         this.resources = resources;
         this.clock = clock;
     }
 
     public void addTo(Routes routes) {
         MigrationStatus status = new MigrationStatus(resources);
-        MigrationProof proof = new MigrationProof(resources, status, clock);
+        MigrationDrainCheck proof = new MigrationDrainCheck(resources, status, clock);
         status.addTo(routes);
         proof.addTo(routes);
         routes.add("POST", "migration/check", this::check)
                 .add("POST", "migration", this::start)
-                .add("GET", "migration", request -> Answer.of(status.view(underWay(), false)))
+                .add("GET", "migration", request -> HandlerResponse.of(status.view(underWay(), false)))
                 .add("POST", "migration/drain", this::drain)
                 .add("POST", "migration/back", this::back)
                 .add("DELETE", "migration", request -> finish(request, status, proof));
     }
 
     /** What the other cluster has. Queues and listeners are missing nodes if it was not asked. */
-    private record Found(JsonNode definitions, JsonNode queues, JsonNode listeners, List<MigrationFinding> logins) {
-        static Found in(JsonNode file) {
-            return new Found(file, MissingNode.getInstance(), MissingNode.getInstance(), List.of());
+    private record SourceSnapshot(
+            JsonNode definitions, JsonNode queues, JsonNode listeners, List<MigrationFinding> logins) {
+        static SourceSnapshot in(JsonNode file) {
+            return new SourceSnapshot(file, MissingNode.getInstance(), MissingNode.getInstance(), List.of());
         }
     }
 
-    private Found ask(SourceClusterApi other) throws MigrationException {
+    private SourceSnapshot ask(SourceClusterApi other) throws MigrationException {
         JsonNode definitions = other.get("/api/definitions");
-        return new Found(
+        return new SourceSnapshot(
                 definitions,
                 other.get("/api/queues"),
                 other.get("/api/overview").path("listeners"),
-                LoginReview.findings(
+                ExternalUserCheck.findings(
                         definitions,
                         other.get("/api/connections?columns=user"),
                         other.get("/api/nodes?columns=enabled_plugins"),
                         resources.scope().authenticator().chain()));
     }
 
-    private Answer check(ControlRequest request) {
+    private HandlerResponse check(ControlRequest request) {
         JsonNode file = request.json().path("definitions");
         if (file.isObject()) {
-            return Answer.of(report(Found.in(file), image(), Map.of(), null));
+            return HandlerResponse.of(report(SourceSnapshot.in(file), image(), Map.of(), null));
         }
         try {
-            return Answer.of(report(ask(new SourceClusterApi(source(request))), image(), Map.of(), null));
+            return HandlerResponse.of(report(ask(new SourceClusterApi(source(request))), image(), Map.of(), null));
         } catch (MigrationException e) {
-            throw ControlRefusal.badRequest(String.valueOf(e.getMessage()));
+            throw ControlApiException.badRequest(String.valueOf(e.getMessage()));
         }
     }
 
@@ -124,7 +125,7 @@ public final class MigrationResource {
      * @param faults of an import that was made, besides those that its plan shows
      */
     private MigrationReport report(
-            Found found, DefinitionsImage image, Map<JsonNode, String> faults, @Nullable String test) {
+            SourceSnapshot found, DefinitionsImage image, Map<JsonNode, String> faults, @Nullable String test) {
         DefinitionsImport planned = plan(found.definitions);
         Map<JsonNode, String> known = planned.leftOut();
         known.putAll(faults);
@@ -176,7 +177,7 @@ public final class MigrationResource {
     private Migration underWay() {
         Migration migration = current();
         if (migration == null) {
-            throw new ControlRefusal(404, "not_found", "no migration is under way");
+            throw new ControlApiException(404, "not_found", "no migration is under way");
         }
         return migration;
     }
@@ -187,20 +188,21 @@ public final class MigrationResource {
                 new DefinitionChange.SetMigration(migration.by(resources.creator(request, rights -> List.of()))));
     }
 
-    private Answer start(ControlRequest request) {
+    private HandlerResponse start(ControlRequest request) {
         Migration before = current();
         if (before != null && !before.isBack() && isAuthorAdministrator(before, image())) {
-            throw ControlRefusal.badRequest("a migration is under way. End it first with 'leveretctl migrate finish'");
+            throw ControlApiException.badRequest(
+                    "a migration is under way. End it first with 'leveretctl migrate finish'");
         }
         resources.writable();
         try {
             SourceClusterApi other = new SourceClusterApi(before == null ? source(request) : before.source());
-            Found found = ask(other);
+            SourceSnapshot found = ask(other);
             DefinitionsImage imageBefore = image();
             if (before != null) {
                 QueueName test = sendTest(other, found);
                 store(request, before.isBack() ? before.turned(false) : before);
-                return Answer.of(report(found, image(), Map.of(), awaitTest(test)));
+                return HandlerResponse.of(report(found, image(), Map.of(), awaitTest(test)));
             }
             List<String> brokers = brokers(request, other);
             if (brokers.stream()
@@ -216,9 +218,9 @@ public final class MigrationResource {
             store(
                     request,
                     new Migration(source(request), brokers, false, List.of(), clock.currentTimeMillis(), held, null));
-            return Answer.of(report(found, imageBefore, faults, awaitTest(test)));
+            return HandlerResponse.of(report(found, imageBefore, faults, awaitTest(test)));
         } catch (MigrationException e) {
-            throw ControlRefusal.badRequest(String.valueOf(e.getMessage()));
+            throw ControlApiException.badRequest(String.valueOf(e.getMessage()));
         }
     }
 
@@ -235,12 +237,12 @@ public final class MigrationResource {
             try {
                 BrokerAddress address = BrokerAddress.parse(each.asString(""));
                 if (address.isLocal() || address.vhost() != null) {
-                    throw ControlRefusal.badRequest(
+                    throw ControlApiException.badRequest(
                             "an address in --amqp needs a host, and must not name a vhost: amqp://user:password@host");
                 }
                 named.add(address.uri());
             } catch (InvalidAddressException e) {
-                throw ControlRefusal.badRequest("an address in --amqp " + e.getMessage());
+                throw ControlApiException.badRequest("an address in --amqp " + e.getMessage());
             }
         }
         return named.isEmpty() ? other.brokers() : named;
@@ -265,25 +267,25 @@ public final class MigrationResource {
      * Sends a message for a link to fetch, because a link that only says it runs proves little. This comes before the
      * start, so that a failure leaves no migration under way.
      */
-    private static QueueName sendTest(SourceClusterApi other, Found found) throws MigrationException {
+    private static QueueName sendTest(SourceClusterApi other, SourceSnapshot found) throws MigrationException {
         String vhost = found.definitions.path("vhosts").path(0).path("name").asString("");
         other.send(
                 "PUT",
-                SourceClusterApi.path("queues", vhost, Migrations.TEST_QUEUE),
+                SourceClusterApi.path("queues", vhost, MigrationPlanner.TEST_QUEUE),
                 Map.of("durable", true, "arguments", TEST_EXPIRES));
         other.send(
                 "POST",
                 SourceClusterApi.path("exchanges", vhost, "amq.default", "publish"),
                 Map.of(
                         "routing_key",
-                        Migrations.TEST_QUEUE,
+                        MigrationPlanner.TEST_QUEUE,
                         "payload",
                         TEST_BODY,
                         "payload_encoding",
                         "string",
                         "properties",
                         Map.of()));
-        return new QueueName(new VhostName(vhost), Migrations.TEST_QUEUE);
+        return new QueueName(new VhostName(vhost), MigrationPlanner.TEST_QUEUE);
     }
 
     private String awaitTest(QueueName queue) throws MigrationException {
@@ -311,46 +313,47 @@ public final class MigrationResource {
         }
     }
 
-    private Answer drain(ControlRequest request) {
+    private HandlerResponse drain(ControlRequest request) {
         Migration migration = underWay();
         String pattern = request.json().path("pattern").asString(".*");
         try {
             BoundedPattern.compile(pattern);
         } catch (IllegalArgumentException e) {
-            throw ControlRefusal.badRequest("invalid pattern of queue names: " + e.getMessage());
+            throw ControlApiException.badRequest("invalid pattern of queue names: " + e.getMessage());
         }
         store(request, migration.draining(pattern));
-        return Answer.done();
+        return HandlerResponse.done();
     }
 
-    private Answer back(ControlRequest request) {
+    private HandlerResponse back(ControlRequest request) {
         store(request, underWay().turned(true));
-        return Answer.done();
+        return HandlerResponse.done();
     }
 
-    private Answer finish(ControlRequest request, MigrationStatus status, MigrationProof proof) {
+    private HandlerResponse finish(ControlRequest request, MigrationStatus status, MigrationDrainCheck proof) {
         Migration migration = underWay();
         if (request.flag("force")) {
             MigrationView view = status.view(migration, false);
             String left = Objects.requireNonNullElse(
-                    MigrationProof.objection(view, false), "--force has skipped the proof that nothing is left");
+                    MigrationDrainCheck.objection(view, false), "--force has skipped the proof that nothing is left");
             return end(request, migration, view, left);
         }
         return proof.whenEmpty(migration, request.flag("ignore-clients"), view -> end(request, migration, view, null));
     }
 
     /** @param left what may still be at the cluster that is left; null if it is empty */
-    private Answer end(ControlRequest request, Migration migration, MigrationView view, @Nullable String left) {
+    private HandlerResponse end(
+            ControlRequest request, Migration migration, MigrationView view, @Nullable String left) {
         JsonNode file =
                 Json.MAPPER.valueToTree(Map.of(PARAMETERS, migration.isBack() ? List.of() : held(migration, view)));
         Map<JsonNode, String> faults = plan(file).apply(request.author()).leftOut();
         resources.change(new DefinitionChange.SetMigration(null));
-        List<MigrationFinding> findings =
-                new ArrayList<>(report(Found.in(file), image(), faults, null).findings());
+        List<MigrationFinding> findings = new ArrayList<>(
+                report(SourceSnapshot.in(file), image(), faults, null).findings());
         view.faults()
                 .forEach(each ->
                         findings.add(new MigrationFinding("definitions", null, "", MigrationFinding.IMPOSSIBLE, each)));
-        return Answer.of(new MigrationReport(findings, null, null, null, null, left == null, left));
+        return HandlerResponse.of(new MigrationReport(findings, null, null, null, null, left == null, left));
     }
 
     /** Those of the start count, too, because an operator may have had to delete them there to stop their consumers. */
@@ -360,7 +363,7 @@ public final class MigrationResource {
             try {
                 withoutHeld(new SourceClusterApi(migration.source()).get("/api/definitions"), all);
             } catch (MigrationException e) {
-                throw ControlRefusal.badRequest(String.valueOf(e.getMessage()));
+                throw ControlApiException.badRequest(String.valueOf(e.getMessage()));
             }
         }
         Map<String, Map<String, Object>> latest = new LinkedHashMap<>();

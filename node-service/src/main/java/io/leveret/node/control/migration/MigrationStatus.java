@@ -4,21 +4,21 @@ import io.leveret.model.QueueName;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.model.view.MigrationView;
 import io.leveret.model.view.MigrationView.MovingQueue;
+import io.leveret.node.bridge.BridgeManager;
 import io.leveret.node.bridge.BridgeProgress.Snapshot;
 import io.leveret.node.bridge.BridgeProgress.State;
-import io.leveret.node.bridge.Bridges;
-import io.leveret.node.bridge.Plans;
 import io.leveret.node.bridge.RemoteConnections.Endpoint;
 import io.leveret.node.bridge.migration.MigrationException;
 import io.leveret.node.bridge.migration.MigrationLink;
-import io.leveret.node.bridge.migration.Migrations;
+import io.leveret.node.bridge.migration.MigrationPlanner;
 import io.leveret.node.bridge.migration.SourceClusterApi;
+import io.leveret.node.bridge.plan.Plans;
 import io.leveret.node.broker.definitions.Migration;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.control.http.Answer;
+import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Routes;
-import io.leveret.node.control.migration.Remainder.Left;
-import io.leveret.node.control.resource.Resources;
+import io.leveret.node.control.migration.MigrationBacklog.QueueBacklog;
+import io.leveret.node.control.resource.ResourceContext;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -36,26 +36,26 @@ final class MigrationStatus {
     private static final DateTimeFormatter TIMES =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-    private final Resources resources;
+    private final ResourceContext resources;
 
-    MigrationStatus(Resources resources) {
+    MigrationStatus(ResourceContext resources) {
         this.resources = resources;
     }
 
     void addTo(Routes routes) {
-        routes.add("GET", "node/migration", request -> Answer.of(links()))
-                .add("GET", "node/migration/connections", request -> Answer.of(endpoints()))
-                .add("GET", "node/migration/faults", request -> Answer.of(faults()));
+        routes.add("GET", "node/migration", request -> HandlerResponse.of(links()))
+                .add("GET", "node/migration/connections", request -> HandlerResponse.of(endpoints()))
+                .add("GET", "node/migration/faults", request -> HandlerResponse.of(faults()));
     }
 
-    private Bridges bridges() {
+    private BridgeManager bridges() {
         return resources.scope().bridges();
     }
 
     /** The bridges that this node runs. What they hold unacknowledged counts as left. */
     List<MovingQueue> links() {
         List<MovingQueue> moving = new ArrayList<>();
-        for (Bridges.Running each : bridges().here()) {
+        for (BridgeManager.RunningBridge each : bridges().here()) {
             if (each.plan() instanceof MigrationLink link) {
                 Snapshot now = each.progress();
                 moving.add(new MovingQueue(
@@ -94,18 +94,18 @@ final class MigrationStatus {
     /**
      * Asks all nodes and the other cluster.
      *
-     * @param isProof see {@link RemainderThere}
+     * @param isProof see {@link RemoteBacklogScanner}
      */
     MigrationView view(Migration migration, boolean isProof) {
         String shown = "";
         String error = null;
-        Remainder remainder = new Remainder(List.of(), List.of());
+        MigrationBacklog remainder = new MigrationBacklog(List.of(), List.of());
         try {
             SourceClusterApi other = new SourceClusterApi(migration.source());
             shown = other.shown();
             remainder = migration.isBack()
-                    ? RemainderHere.find(resources.cluster())
-                    : new RemainderThere(migration, other, bridges().connections(), isProof)
+                    ? LocalBacklogScanner.find(resources.cluster())
+                    : new RemoteBacklogScanner(migration, other, bridges().connections(), isProof)
                             .find(() -> resources
                                     .cluster()
                                     .ofAllNodes(endpoints(), "/node/migration/connections", Endpoint.class));
@@ -124,19 +124,20 @@ final class MigrationStatus {
     }
 
     /** One row for each queue that has a bridge, or is at the side that gives. */
-    private List<MovingQueue> rows(Migration migration, List<Left> left, @Nullable String error) {
+    private List<MovingQueue> rows(Migration migration, List<QueueBacklog> left, @Nullable String error) {
         ClusterImage image = resources.cluster().image();
         Map<List<String>, MovingQueue> links = new HashMap<>();
         resources
                 .cluster()
                 .ofAllNodes(links(), "/node/migration", MovingQueue.class)
                 .forEach(each -> links.put(List.of(each.vhost(), each.name()), each));
-        for (Plans.Failure each : Plans.of(image, List.of(new Migrations())).failures()) {
+        for (Plans.Failure each :
+                Plans.of(image, List.of(new MigrationPlanner())).failures()) {
             Plans.Subject queue = each.subject();
             links.put(List.of(queue.vhost(), queue.name()), idle(queue.vhost(), queue.name(), "error", each.reason()));
         }
         List<MovingQueue> rows = new ArrayList<>();
-        for (Left each : left) {
+        for (QueueBacklog each : left) {
             MovingQueue link = links.remove(List.of(each.vhost(), each.name()));
             // This cluster's own counts include unacknowledged messages.
             long held = link == null || migration.isBack() ? 0 : Objects.requireNonNullElse(link.left(), 0L);
@@ -147,11 +148,11 @@ final class MigrationStatus {
         return rows;
     }
 
-    private static Left absent(MovingQueue link, @Nullable String error) {
-        return new Left(link.vhost(), link.name(), error == null ? Long.valueOf(0) : null, 0, null);
+    private static QueueBacklog absent(MovingQueue link, @Nullable String error) {
+        return new QueueBacklog(link.vhost(), link.name(), error == null ? Long.valueOf(0) : null, 0, null);
     }
 
-    private static MovingQueue withoutLink(ClusterImage image, Left queue) {
+    private static MovingQueue withoutLink(ClusterImage image, QueueBacklog queue) {
         if (QueueKind.of(queue.name()) == QueueKind.DELAY) {
             return idle(queue.vhost(), queue.name(), "waiting", "delayed messages move when they are due");
         }
@@ -164,7 +165,7 @@ final class MigrationStatus {
         return new MovingQueue(vhost, name, null, null, null, 0, state, reason);
     }
 
-    private static MovingQueue with(MovingQueue link, Left left, long held) {
+    private static MovingQueue with(MovingQueue link, QueueBacklog left, long held) {
         Long messages = left.messages() == null ? null : Long.valueOf(left.messages() + held);
         Long perSecond = null;
         Long secondsLeft = null;

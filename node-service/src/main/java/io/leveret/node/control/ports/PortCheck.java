@@ -2,15 +2,15 @@ package io.leveret.node.control.ports;
 
 import io.leveret.model.MemberAddress;
 import io.leveret.model.view.UnreachablePorts;
-import io.leveret.node.cluster.discovery.Greeting;
-import io.leveret.node.control.http.Answer;
+import io.leveret.node.cluster.discovery.DiscoveryResponse;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.ControlTls;
+import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Json;
-import io.leveret.node.control.http.PeerControl;
+import io.leveret.node.control.http.PeerControlClient;
 import io.leveret.node.control.http.Routes;
-import io.leveret.node.control.scope.NodeControl;
+import io.leveret.node.control.spi.NodeControl;
 import jakarta.servlet.http.HttpServletResponse;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -28,23 +28,24 @@ public final class PortCheck {
     private static final long PEER_SECONDS_MAX = 6;
 
     private final NodeControl node;
-    private final PeerControl control;
+    private final PeerControlClient control;
     private final ControlTls tls;
-    private Map<PeerPorts, CompletableFuture<List<UnreachablePorts>>> checks = Map.of();
+    private Map<PeerPortChecker, CompletableFuture<List<UnreachablePorts>>> checks = Map.of();
 
-    public PortCheck(NodeControl node, PeerControl control, ControlTls tls) {
+    public PortCheck(NodeControl node, PeerControlClient control, ControlTls tls) {
         this.node = node;
         this.control = control;
         this.tls = tls;
     }
 
     public void addTo(Routes routes) {
-        routes.addForOperator("GET", OWN, request -> Answer.of(ofThisNode(peers(request))))
-                .addForOperator("GET", "node/process/unreachable-ports/all", request -> Answer.of(ofAllNodes()));
+        routes.addForOperator("GET", OWN, request -> HandlerResponse.of(ofThisNode(peers(request))))
+                .addForOperator(
+                        "GET", "node/process/unreachable-ports/all", request -> HandlerResponse.of(ofAllNodes()));
     }
 
     /** A caller that names the peers does not wait for the probe of a host that is known to be down. */
-    private List<PeerPorts> peers(ControlRequest request) {
+    private List<PeerPortChecker> peers(ControlRequest request) {
         String names = request.query().get("peers");
         if (names == null) {
             return peers();
@@ -56,8 +57,8 @@ public final class PortCheck {
     }
 
     /** The other members, or the nodes that a new one looks for. */
-    List<PeerPorts> peers() {
-        Greeting own;
+    List<PeerPortChecker> peers() {
+        DiscoveryResponse own;
         try {
             own = node.member().greeting();
         } catch (IllegalStateException noCluster) {
@@ -65,19 +66,19 @@ public final class PortCheck {
         }
         return own.members().stream()
                 .filter(each -> !each.name().equals(own.node()))
-                .map(each -> new PeerPorts(own.node(), each, tls.material()))
+                .map(each -> new PeerPortChecker(own.node(), each, tls.material()))
                 .toList();
     }
 
-    List<UnreachablePorts> ofThisNode(List<PeerPorts> peers) {
+    List<UnreachablePorts> ofThisNode(List<PeerPortChecker> peers) {
         return begin(peers).stream()
                 .flatMap(each -> Await.result(each).stream())
                 .toList();
     }
 
-    private synchronized List<CompletableFuture<List<UnreachablePorts>>> begin(List<PeerPorts> peers) {
-        Map<PeerPorts, CompletableFuture<List<UnreachablePorts>>> next = new LinkedHashMap<>();
-        for (PeerPorts each : peers) {
+    private synchronized List<CompletableFuture<List<UnreachablePorts>>> begin(List<PeerPortChecker> peers) {
+        Map<PeerPortChecker, CompletableFuture<List<UnreachablePorts>>> next = new LinkedHashMap<>();
+        for (PeerPortChecker each : peers) {
             CompletableFuture<List<UnreachablePorts>> last = checks.get(each);
             next.put(each, last == null || last.isDone() ? each.check(control) : last);
         }
@@ -86,14 +87,14 @@ public final class PortCheck {
     }
 
     private List<UnreachablePorts> ofAllNodes() {
-        List<PeerPorts> peers = peers();
+        List<PeerPortChecker> peers = peers();
         Map<String, CompletableFuture<List<UnreachablePorts>>> asked = new LinkedHashMap<>();
         peers.forEach(each -> asked.put(each.peer().name().value(), ask(each.peer())));
         List<UnreachablePorts> all = new ArrayList<>(ofThisNode(peers));
         // Waiting for a peer that is silent would only delay the status.
         all.stream()
                 .filter(each ->
-                        each.ports().stream().anyMatch(port -> port.protocol().equals(PeerPorts.CONTROL)))
+                        each.ports().stream().anyMatch(port -> port.protocol().equals(PeerPortChecker.CONTROL)))
                 .forEach(each -> asked.remove(each.to()));
         asked.values().forEach(each -> all.addAll(each.join()));
         return all;

@@ -2,7 +2,7 @@ package io.leveret.node.control.ports;
 
 import io.leveret.model.Causes;
 import io.leveret.node.runtime.BlockingThread;
-import io.leveret.node.tls.TrialHandshake;
+import io.leveret.node.tls.TlsHandshakeProbe;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -38,7 +38,7 @@ record PortProbe(Kind kind, String reason) {
      *
      * @param handshake null for a port without TLS
      */
-    static CompletableFuture<PortProbe> start(String host, int port, @Nullable TrialHandshake handshake) {
+    static CompletableFuture<PortProbe> start(String host, int port, @Nullable TlsHandshakeProbe handshake) {
         CompletableFuture<PortProbe> result = new CompletableFuture<>();
         try (BlockingThread thread = new BlockingThread("port-probe", result::completeExceptionally)) {
             thread.execute(() -> result.complete(connect(new InetSocketAddress(host, port), handshake)));
@@ -46,7 +46,7 @@ record PortProbe(Kind kind, String reason) {
         return result;
     }
 
-    private static PortProbe connect(InetSocketAddress address, @Nullable TrialHandshake handshake) {
+    private static PortProbe connect(InetSocketAddress address, @Nullable TlsHandshakeProbe handshake) {
         if (address.isUnresolved()) {
             return failed("cannot resolve the host name");
         }
@@ -62,7 +62,7 @@ record PortProbe(Kind kind, String reason) {
         }
     }
 
-    private static PortProbe shake(Socket socket, TrialHandshake handshake) {
+    private static PortProbe shake(Socket socket, TlsHandshakeProbe handshake) {
         try {
             return handshake.run(socket).map(PortProbe::failed).orElse(new PortProbe(Kind.OPEN, ""));
         } catch (SocketTimeoutException e) {

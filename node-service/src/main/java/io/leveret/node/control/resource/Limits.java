@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** The limits of vhosts and users as values of parameters: a whole number for each name, negative for no limit. Pure. */
 public final class Limits {
     /** The limits that a vhost may have. */
-    static final Set<String> OF_VHOSTS = Set.of("max-connections", "max-queues");
+    public static final Set<String> OF_VHOSTS = Set.of("max-connections", "max-queues");
 
     /** The limits that a user may have. */
     public static final Set<String> OF_USERS = Set.of("max-connections", "max-channels");
@@ -19,7 +19,7 @@ public final class Limits {
     private Limits() {}
 
     /** What is wrong with the limits of a vhost, one sentence for each fault. */
-    static List<String> faults(String parameter, @Nullable Object limits) {
+    public static List<String> faults(String parameter, @Nullable Object limits) {
         if (!parameter.equals("limits")) {
             return List.of("the limits of a vhost are the parameter 'limits', so '" + parameter + "' has no effect");
         }
@@ -47,7 +47,7 @@ public final class Limits {
     }
 
     /** The limits to show. What is higher than an {@code int} is as good as its highest value. */
-    static Map<String, Integer> shown(Map<?, ?> limits) {
+    public static Map<String, Integer> shown(Map<?, ?> limits) {
         Map<String, Integer> shown = new TreeMap<>();
         limits.forEach((name, value) -> {
             if (value instanceof Number number) {

@@ -9,20 +9,20 @@ import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.broker.definitions.QueueOwner;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
-import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.Await;
-import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Json;
-import io.leveret.node.control.http.PeerControl;
-import io.leveret.node.control.scope.ControlScope;
-import io.leveret.node.control.scope.PeerLinkStatus;
+import io.leveret.node.control.http.PeerControlClient;
+import io.leveret.node.control.spi.ControlContext;
+import io.leveret.node.control.spi.PeerLinkStatus;
 import io.leveret.node.metrics.LinkReport;
 import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.NodeReport.Part;
 import io.leveret.node.metrics.QueueFault;
 import io.leveret.node.metrics.QueueReport;
-import io.leveret.node.metrics.RecentQueues;
+import io.leveret.node.metrics.QueueReportCache;
 import io.leveret.node.runtime.Interruption;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -53,10 +53,10 @@ public final class ClusterView {
     /** A list may be out of date by this much, so that it does not fail. */
     private static final long UP_TO_DATE_MILLIS_MAX = 1_000;
 
-    private final ControlScope scope;
-    private final PeerControl peers;
+    private final ControlContext scope;
+    private final PeerControlClient peers;
 
-    public ClusterView(ControlScope scope, PeerControl peers) {
+    public ClusterView(ControlContext scope, PeerControlClient peers) {
         this.scope = scope;
         this.peers = peers;
     }
@@ -95,7 +95,7 @@ public final class ClusterView {
                         wanted.put(figures, window);
                     }
                 } catch (IllegalArgumentException e) {
-                    throw ControlRefusal.badRequest(String.valueOf(e.getMessage()));
+                    throw ControlApiException.badRequest(String.valueOf(e.getMessage()));
                 }
             }
             return new Selection(vhost, queue, wanted);
@@ -116,7 +116,7 @@ public final class ClusterView {
         }
     }
 
-    public ControlScope scope() {
+    public ControlContext scope() {
         return scope;
     }
 
@@ -159,7 +159,7 @@ public final class ClusterView {
             return read(parts, List.of(), selection);
         }
         boolean isAll = selection.equals(Selection.ALL);
-        RecentQueues recent = scope.figures().recentQueues();
+        QueueReportCache recent = scope.figures().recentQueues();
         List<QueueReport> kept = isAll && parts.contains(Part.RECENT) ? recent.get() : null;
         List<QueueFault> faults = faults(selection);
         Collection<QueuePlacement> asked =
@@ -289,11 +289,12 @@ public final class ClusterView {
     }
 
     /** Forwards a request to the node that can process it. */
-    public Answer forward(NodeName node, String method, String path, byte[] body) {
-        PeerControl.PeerAnswer answer = Await.result(peers.ask(scope.store().cluster(), node, method, path, body));
+    public HandlerResponse forward(NodeName node, String method, String path, byte[] body) {
+        PeerControlClient.PeerControlResponse answer =
+                Await.result(peers.ask(scope.store().cluster(), node, method, path, body));
         return answer.body().length == 0
-                ? new Answer(answer.status(), null, Map.of())
-                : new Answer(answer.status(), Json.parse(answer.body()), Map.of());
+                ? new HandlerResponse(answer.status(), null, Map.of())
+                : new HandlerResponse(answer.status(), Json.parse(answer.body()), Map.of());
     }
 
     /** The answer of another node to an optional question; null when it does not arrive soon. */

@@ -1,11 +1,11 @@
 package io.leveret.node.control.view;
 
-import io.leveret.node.broker.message.CopyHeaders;
+import io.leveret.node.broker.message.CcHeaders;
 import io.leveret.node.broker.message.FieldTableException;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.MessagePropertiesBuilder;
 import io.leveret.node.broker.message.Property;
-import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.Json;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ public final class JsonProperties {
         try {
             return builder.toBytes();
         } catch (FieldTableException e) {
-            throw ControlRefusal.badRequest(String.valueOf(e.getMessage()));
+            throw ControlApiException.badRequest(String.valueOf(e.getMessage()));
         }
     }
 
@@ -58,39 +58,39 @@ public final class JsonProperties {
             return Map.of(); // some clients write an empty object so
         }
         if (!value.isObject()) {
-            throw ControlRefusal.badRequest(List.of("not_an_object", Property.HEADERS.word()));
+            throw ControlApiException.badRequest(List.of("not_an_object", Property.HEADERS.word()));
         }
         return Json.object(value);
     }
 
     private static String text(Property property, JsonNode value) {
         if (!value.isString()) {
-            throw ControlRefusal.badRequest(List.of("not_string", property.word()));
+            throw ControlApiException.badRequest(List.of("not_string", property.word()));
         }
         return value.stringValue();
     }
 
     private static long seconds(Property property, JsonNode value) {
         if (!value.isNumber()) {
-            throw ControlRefusal.badRequest(List.of("not_int", property.word()));
+            throw ControlApiException.badRequest(List.of("not_int", property.word()));
         }
         return value.asLong(0);
     }
 
     private static int octet(Property property, JsonNode value) {
         if (!value.isNumber()) {
-            throw ControlRefusal.badRequest(List.of("not_int", property.word()));
+            throw ControlApiException.badRequest(List.of("not_int", property.word()));
         }
         int number = value.asInt(-1);
         if (number < 0 || number > 255) {
-            throw ControlRefusal.badRequest(property.word() + " must be within 0 and 255");
+            throw ControlApiException.badRequest(property.word() + " must be within 0 and 255");
         }
         return number;
     }
 
     public static Map<String, Object> of(byte[] header) {
         Map<String, Object> json = new LinkedHashMap<>();
-        MessageProperties.of(CopyHeaders.shown(header)).fields().forEach((name, value) -> {
+        MessageProperties.of(CcHeaders.shown(header)).fields().forEach((name, value) -> {
             Object plain = plain(value);
             if (plain != null) {
                 json.put(name, plain);

@@ -2,9 +2,9 @@ package io.leveret.node.control.view;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.PercentEncoding;
-import io.leveret.node.control.http.PeerControl;
-import io.leveret.node.control.http.PeerControl.PeerAnswer;
-import io.leveret.node.control.scope.ControlScope;
+import io.leveret.node.control.http.PeerControlClient;
+import io.leveret.node.control.http.PeerControlClient.PeerControlResponse;
+import io.leveret.node.control.spi.ControlContext;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  * Sends read-only requests to other nodes. If a node cannot be reached directly, a third node relays the request, so that all
  * nodes give the same responses during a partial partition. Thread-safe.
  */
-record PeerQueries(ControlScope scope, PeerControl peers) {
+record PeerQueries(ControlContext scope, PeerControlClient peers) {
     /** Completes with the body of the response, or with null if no route produces status 200. Never fails. */
     CompletableFuture<byte @Nullable []> send(NodeName node, String method, String path, byte[] body) {
-        CompletableFuture<PeerAnswer> direct = sendDirectly(node, method, path, body);
+        CompletableFuture<PeerControlResponse> direct = sendDirectly(node, method, path, body);
         if (node.equals(scope.store().localNode()) || scope.peerLinks().isConnected(node)) {
             return direct.thenApply(PeerQueries::bodyIfOk)
                     .exceptionallyCompose(failure -> relay(node, method, path, body));
@@ -39,15 +39,16 @@ record PeerQueries(ControlScope scope, PeerControl peers) {
         return result;
     }
 
-    private CompletableFuture<PeerAnswer> sendDirectly(NodeName node, String method, String path, byte[] body) {
+    private CompletableFuture<PeerControlResponse> sendDirectly(
+            NodeName node, String method, String path, byte[] body) {
         return peers.ask(scope.store().cluster(), node, method, path, body).toCompletableFuture();
     }
 
-    private static CompletableFuture<byte @Nullable []> orNull(CompletableFuture<PeerAnswer> request) {
+    private static CompletableFuture<byte @Nullable []> orNull(CompletableFuture<PeerControlResponse> request) {
         return request.thenApply(PeerQueries::bodyIfOk).exceptionally(failure -> null);
     }
 
-    private static byte @Nullable [] bodyIfOk(PeerAnswer response) {
+    private static byte @Nullable [] bodyIfOk(PeerControlResponse response) {
         return response.status() == 200 ? response.body() : null;
     }
 

@@ -11,7 +11,7 @@ import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
-import io.leveret.node.control.scope.LedQueues.MirrorProgress;
+import io.leveret.node.control.spi.LocalLeaders.MirrorProgress;
 import io.leveret.node.metrics.QueueFault;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -25,11 +25,11 @@ public final class QueueGroups {
     private QueueGroups() {}
 
     /** What the queues of a group have in common. */
-    private record Traits(
+    private record GroupKey(
             Flags flags,
             @Nullable String policy,
             @Nullable String operatorPolicy,
-            @Nullable Copies copies,
+            @Nullable PlacementShape copies,
             Map<NodeName, MirrorProgress> progress,
             Map<String, QueueFault> faults) {}
 
@@ -55,13 +55,14 @@ public final class QueueGroups {
     }
 
     /** A placement without the numbers that identify it and its replicas. */
-    private record Copies(@Nullable NodeName leader, boolean isOpened, boolean isStopped, List<Replica> replicas) {
-        static Copies of(QueuePlacement placement) {
+    private record PlacementShape(
+            @Nullable NodeName leader, boolean isOpened, boolean isStopped, List<Replica> replicas) {
+        static PlacementShape of(QueuePlacement placement) {
             List<Replica> replicas = new ArrayList<>(placement.replicas().size());
             for (Replica each : placement.replicas()) {
                 replicas.add(new Replica(each.node(), 0, 0, each.isInSync(), each.isHolder(), each.isAbandoned()));
             }
-            return new Copies(placement.leader(), placement.isOpened(), placement.isStopped(), replicas);
+            return new PlacementShape(placement.leader(), placement.isOpened(), placement.isStopped(), replicas);
         }
     }
 
@@ -70,15 +71,15 @@ public final class QueueGroups {
         List<QueueGroup> all = new ArrayList<>();
         for (VhostName vhost : image.definitions().vhosts().keySet()) {
             PolicyMatcher matcher = ClusterView.policies(image, vhost);
-            Map<Traits, QueueGroup> groups = new LinkedHashMap<>();
+            Map<GroupKey, QueueGroup> groups = new LinkedHashMap<>();
             for (QueueDefinition queue : image.definitions().allQueues(vhost).values()) {
                 EffectivePolicy policy = matcher.forQueue(queue);
                 QueuePlacement placement = image.placement(queue.name());
-                Traits traits = new Traits(
+                GroupKey traits = new GroupKey(
                         Flags.of(queue),
                         policy.policy(),
                         policy.operatorPolicy(),
-                        placement == null ? null : Copies.of(placement),
+                        placement == null ? null : PlacementShape.of(placement),
                         progress.getOrDefault(queue.name(), Map.of()),
                         views.faults(queue.name()));
                 groups.computeIfAbsent(

@@ -18,10 +18,10 @@ import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
 import io.leveret.node.cluster.safety.Connectivity;
 import io.leveret.node.cluster.safety.QueueCondition;
-import io.leveret.node.cluster.safety.QueueVerdicts;
-import io.leveret.node.cluster.safety.QueueVerdicts.LeaderState;
-import io.leveret.node.cluster.safety.Safety;
-import io.leveret.node.control.scope.LedQueues.MirrorProgress;
+import io.leveret.node.cluster.safety.QueueSafetyClassifier;
+import io.leveret.node.cluster.safety.QueueSafetyClassifier.LeaderState;
+import io.leveret.node.cluster.safety.SafetyAnalysis;
+import io.leveret.node.control.spi.LocalLeaders.MirrorProgress;
 import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.QueueFault;
 import io.leveret.node.metrics.QueueReport;
@@ -37,10 +37,10 @@ import org.jspecify.annotations.Nullable;
 /** Queues in the form of the API. */
 public final class QueueViews {
     private final ClusterImage image;
-    private final Safety safety;
+    private final SafetyAnalysis safety;
     private final ClusterView cluster;
     private final List<NodeReport> nodes;
-    private @Nullable QueueVerdicts verdicts;
+    private @Nullable QueueSafetyClassifier verdicts;
     private final boolean hasMajority;
     private final Map<QueueName, QueueReport> reports = new HashMap<>();
     private final Map<String, ConnectionReference> owners = new HashMap<>();
@@ -50,7 +50,7 @@ public final class QueueViews {
     /** @param nodes the reports of all nodes that have responded, or none if they were not asked */
     public QueueViews(ClusterView cluster, ClusterImage image, List<NodeReport> nodes) {
         this.image = image;
-        this.safety = new Safety(image);
+        this.safety = new SafetyAnalysis(image);
         this.hasMajority = cluster.scope().store().hasMajority();
         this.cluster = cluster;
         this.nodes = nodes;
@@ -257,9 +257,9 @@ public final class QueueViews {
     }
 
     /** Created on first use, because it may need requests to the other nodes. */
-    private QueueVerdicts verdicts() {
+    private QueueSafetyClassifier verdicts() {
         if (verdicts == null) {
-            verdicts = new QueueVerdicts(
+            verdicts = new QueueSafetyClassifier(
                     image, connectivity(), cluster.scope().voters().get(), hasMajority);
         }
         return verdicts;

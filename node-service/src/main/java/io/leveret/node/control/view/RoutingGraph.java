@@ -35,7 +35,7 @@ public final class RoutingGraph {
     private final DefinitionsImage image;
     private final VhostName vhost;
     private final PolicyMatcher policies;
-    private @Nullable Map<Destination, List<Way>> detoursByEnd;
+    private @Nullable Map<Destination, List<Hop>> detoursByEnd;
 
     public RoutingGraph(DefinitionsImage image, VhostName vhost, PolicyMatcher policies) {
         this.image = image;
@@ -44,9 +44,9 @@ public final class RoutingGraph {
     }
 
     /** One step of a message. */
-    record Way(Destination from, Destination to, Reason reason, String key, Map<String, Object> arguments) {
-        static Way of(BindingDefinition binding) {
-            return new Way(
+    record Hop(Destination from, Destination to, Reason reason, String key, Map<String, Object> arguments) {
+        static Hop of(BindingDefinition binding) {
+            return new Hop(
                     exchange(binding.source().value()),
                     binding.destination(),
                     Reason.BINDING,
@@ -102,7 +102,7 @@ public final class RoutingGraph {
         return queue == null ? null : queue.isQuorum() ? "quorum" : "classic";
     }
 
-    List<Way> from(Destination place) {
+    List<Hop> from(Destination place) {
         if (place.equals(DEFAULT)) {
             return unbound().map(each -> byName(queue(each.name().value()))).toList();
         }
@@ -115,19 +115,19 @@ public final class RoutingGraph {
                 ? List.of()
                 : Stream.concat(
                                 alternate(exchange).stream(),
-                                image.bindingsFrom(exchange.name()).stream().map(Way::of))
+                                image.bindingsFrom(exchange.name()).stream().map(Hop::of))
                         .toList();
     }
 
     /** The ways into an exchange or a queue that exists. */
-    List<Way> to(Destination place) {
+    List<Hop> to(Destination place) {
         boolean isQueue = place.kind() == Kind.QUEUE;
         Set<BindingDefinition> bindings = isQueue
                 ? image.bindingsTo(new QueueName(vhost, place.name()))
                 : image.bindingsTo(new ExchangeName(vhost, place.name()));
-        Stream<Way> bound = isQueue && bindings.isEmpty()
+        Stream<Hop> bound = isQueue && bindings.isEmpty()
                 ? Stream.of(byName(place))
-                : bindings.stream().map(Way::of);
+                : bindings.stream().map(Hop::of);
         return Stream.concat(bound, detoursByEnd().getOrDefault(place, List.of()).stream())
                 .toList();
     }
@@ -137,40 +137,40 @@ public final class RoutingGraph {
                 .filter(each -> image.bindingsTo(each.name()).isEmpty());
     }
 
-    private static Way byName(Destination queue) {
-        return new Way(DEFAULT, queue, Reason.BINDING, queue.name(), Map.of());
+    private static Hop byName(Destination queue) {
+        return new Hop(DEFAULT, queue, Reason.BINDING, queue.name(), Map.of());
     }
 
     /** The metadata have no index of the ways that are not bindings. */
-    private Map<Destination, List<Way>> detoursByEnd() {
+    private Map<Destination, List<Hop>> detoursByEnd() {
         if (detoursByEnd == null) {
             detoursByEnd = Stream.concat(
                             image.exchanges(vhost).values().stream().map(this::alternate),
                             image.queues(vhost).values().stream().map(this::deadLetters))
                     .filter(Optional::isPresent)
                     .map(Optional::orElseThrow)
-                    .collect(Collectors.groupingBy(Way::to));
+                    .collect(Collectors.groupingBy(Hop::to));
         }
         return detoursByEnd;
     }
 
-    private Optional<Way> alternate(ExchangeDefinition exchange) {
+    private Optional<Hop> alternate(ExchangeDefinition exchange) {
         String name = exchange.name().value();
         String other = exchange.arguments().get(PolicyKeys.ALTERNATE_EXCHANGE) instanceof String own
                 ? own
                 : policies.forExchange(name).text(PolicyKeys.ALTERNATE_EXCHANGE);
         return other == null || name.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Way(exchange(name), exchange(other), Reason.ALTERNATE, "", Map.of()));
+                : Optional.of(new Hop(exchange(name), exchange(other), Reason.ALTERNATE, "", Map.of()));
     }
 
-    private Optional<Way> deadLetters(QueueDefinition queue) {
+    private Optional<Hop> deadLetters(QueueDefinition queue) {
         DeadLetterTarget target = DeadLetterTarget.of(queue, policies.forQueue(queue));
         if (target == null || target.isDelay()) {
             return Optional.empty();
         }
         String key = Objects.requireNonNullElse(target.routingKey(), "");
         Destination end = target.exchange().isEmpty() && !key.isEmpty() ? queue(key) : exchange(target.exchange());
-        return Optional.of(new Way(queue(queue.name().value()), end, Reason.DEAD_LETTER, key, Map.of()));
+        return Optional.of(new Hop(queue(queue.name().value()), end, Reason.DEAD_LETTER, key, Map.of()));
     }
 }

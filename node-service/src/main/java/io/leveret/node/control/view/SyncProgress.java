@@ -8,7 +8,7 @@ import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.Json;
-import io.leveret.node.control.scope.LedQueues.MirrorProgress;
+import io.leveret.node.control.spi.LocalLeaders.MirrorProgress;
 import io.leveret.node.control.view.ClusterView.Selection;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -4,7 +4,7 @@ import io.leveret.model.control.Topology;
 import io.leveret.model.control.Topology.Reason;
 import io.leveret.model.definition.BindingDefinition.Destination;
 import io.leveret.model.definition.BindingDefinition.Kind;
-import io.leveret.node.control.view.RoutingGraph.Way;
+import io.leveret.node.control.view.RoutingGraph.Hop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -28,7 +28,7 @@ public final class TopologyWalk {
     private final RoutingGraph graph;
     private final List<Destination> starts;
     private final List<Destination> places;
-    private final Map<Step, List<Way>> steps = new LinkedHashMap<>();
+    private final Map<EdgeKey, List<Hop>> steps = new LinkedHashMap<>();
     private final Map<Destination, Integer> sources = new HashMap<>();
     private final Map<Destination, Integer> destinations = new HashMap<>();
 
@@ -39,21 +39,21 @@ public final class TopologyWalk {
     }
 
     /** Ways that share one edge. */
-    private record Step(Destination from, Destination to, Reason reason) {}
+    private record EdgeKey(Destination from, Destination to, Reason reason) {}
 
     /** Adds where messages go from the starts. */
     public void downstream() {
-        walk(graph::from, Step::to, destinations);
+        walk(graph::from, EdgeKey::to, destinations);
     }
 
     /** Adds where the messages of the starts come from. */
     public void upstream() {
-        walk(graph::to, Step::from, sources);
+        walk(graph::to, EdgeKey::from, sources);
     }
 
     private void walk(
-            Function<Destination, List<Way>> ways,
-            Function<Step, Destination> farEnd,
+            Function<Destination, List<Hop>> ways,
+            Function<EdgeKey, Destination> farEnd,
             Map<Destination, Integer> degrees) {
         int edgesMax = steps.size() + EDGES_MAX;
         Deque<Destination> open = new ArrayDeque<>(starts);
@@ -62,9 +62,9 @@ public final class TopologyWalk {
             if (degrees.containsKey(place)) {
                 continue;
             }
-            Map<Step, List<Way>> found = ways.apply(place).stream()
+            Map<EdgeKey, List<Hop>> found = ways.apply(place).stream()
                     .collect(Collectors.groupingBy(
-                            way -> new Step(way.from(), way.to(), way.reason()),
+                            way -> new EdgeKey(way.from(), way.to(), way.reason()),
                             LinkedHashMap::new,
                             Collectors.toList()));
             degrees.put(place, found.size());
@@ -89,12 +89,12 @@ public final class TopologyWalk {
                         place.kind() == Kind.QUEUE,
                         graph.type(place),
                         starts.contains(place),
-                        leftOut(place, sources, Step::to),
-                        leftOut(place, destinations, Step::from)))
+                        leftOut(place, sources, EdgeKey::to),
+                        leftOut(place, destinations, EdgeKey::from)))
                 .toList();
     }
 
-    private int leftOut(Destination place, Map<Destination, Integer> degrees, Function<Step, Destination> nearEnd) {
+    private int leftOut(Destination place, Map<Destination, Integer> degrees, Function<EdgeKey, Destination> nearEnd) {
         int shown =
                 (int) steps.keySet().stream().map(nearEnd).filter(place::equals).count();
         return degrees.getOrDefault(place, shown) - shown;
@@ -106,7 +106,7 @@ public final class TopologyWalk {
                 places.indexOf(step.from()),
                 places.indexOf(step.to()),
                 step.reason(),
-                ways.stream().limit(KEYS_MAX).map(Way::label).toList(),
+                ways.stream().limit(KEYS_MAX).map(Hop::label).toList(),
                 ways.size())));
         return edges;
     }

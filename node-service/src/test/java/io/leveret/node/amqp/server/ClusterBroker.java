@@ -13,7 +13,7 @@ import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.ChainSettings;
 import io.leveret.node.broker.auth.PasswordHash;
 import io.leveret.node.broker.auth.Permissions;
-import io.leveret.node.broker.auth.UsageElsewhere;
+import io.leveret.node.broker.auth.RemoteUsageProvider;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.vhost.TestPublishing;
 import io.leveret.node.broker.vhost.VhostServices;
@@ -21,8 +21,8 @@ import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.clients.BrokerServices;
 import io.leveret.node.clients.ClientServer;
 import io.leveret.node.clients.TestSpools;
+import io.leveret.node.cluster.metadata.BootstrapDefinitions;
 import io.leveret.node.cluster.metadata.ClusterCommand;
-import io.leveret.node.cluster.metadata.FirstDefinitions;
 import io.leveret.node.cluster.metadata.Guest;
 import io.leveret.node.cluster.metadata.SharedMetadata;
 import io.leveret.node.cluster.origin.ClusterQueueDirectory;
@@ -35,12 +35,12 @@ import io.leveret.node.cluster.replication.ReplicationSettings;
 import io.leveret.node.journal.FileJournal;
 import io.leveret.node.journal.JournalSettings;
 import io.leveret.node.runtime.EventLoops;
-import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.HeapBudget;
 import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.RecordedFaults;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
-import io.leveret.node.setaside.SetAside;
+import io.leveret.node.setaside.SetAsideStore;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -68,7 +68,7 @@ final class ClusterBroker implements AutoCloseable {
         LoggedErrors.watch();
         leader = new Node(LEADER, folder);
         other = new Node(OTHER, folder);
-        metadata.apply(FirstDefinitions.form("test", new byte[16], List.of(new VhostName("/")), Guest.USER));
+        metadata.apply(BootstrapDefinitions.form("test", new byte[16], List.of(new VhostName("/")), Guest.USER));
         user("ro", "", "", ".*");
         user("imp", "", ".*", "", "impersonator");
         user("cf", ".*", "", "");
@@ -100,10 +100,10 @@ final class ClusterBroker implements AutoCloseable {
         private final NettyPeerTransport transport;
         private final int linkPort;
 
-        private final SetAside setAside;
+        private final SetAsideStore setAside;
 
         Node(NodeName name, Path folder) throws Exception {
-            setAside = new SetAside(folder, new SystemClock());
+            setAside = new SetAsideStore(folder, new SystemClock());
             SystemClock clock = new SystemClock();
             SecureRandomness randomness = new SecureRandomness();
             EventLoops loops = opened(new EventLoops(2, faults));
@@ -134,8 +134,8 @@ final class ClusterBroker implements AutoCloseable {
                                     clock,
                                     loops.next()),
                             new Permissions(store),
-                            UsageElsewhere.NOWHERE,
-                            new MessagePool(HeapShare.MESSAGES::bytes),
+                            RemoteUsageProvider.NOWHERE,
+                            new MessagePool(HeapBudget.MESSAGES::bytes),
                             TestSpools.withoutDisk(),
                             () -> false),
                     loops,

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
-import io.leveret.node.ControlFixture;
 import io.leveret.node.broker.vhost.DeclaredQueue;
 import io.leveret.node.broker.vhost.QueueDeclaration;
 import io.leveret.node.broker.vhost.VirtualHost;
+import io.leveret.node.server.ControlFixture;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;

@@ -9,7 +9,7 @@ import io.leveret.node.amqp.wire.Method;
 import io.leveret.node.amqp.wire.QueueMethod;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.Property;
-import io.leveret.node.clients.DirectReplies;
+import io.leveret.node.clients.channel.DirectReplies;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

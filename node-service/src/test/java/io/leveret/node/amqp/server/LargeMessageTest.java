@@ -8,7 +8,7 @@ import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.MessageProperties;
 import io.leveret.node.amqp.wire.BasicMethod;
 import io.leveret.node.clients.ConnectionStatistics;
-import io.leveret.node.clients.UnreadWatch;
+import io.leveret.node.clients.SlowClientMonitor;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -98,7 +98,7 @@ class LargeMessageTest {
                 Awaitility.await().until(() -> pendingBytes() > 0);
                 Awaitility.await()
                         .during(Duration.ofSeconds(1))
-                        .until(() -> pendingBytes() < UnreadWatch.UNREAD_BYTES_MAX + 4 * MIB);
+                        .until(() -> pendingBytes() < SlowClientMonitor.UNREAD_BYTES_MAX + 4 * MIB);
                 List<String> answers = new ArrayList<>();
                 while (answers.size() < gets) {
                     String next = client.next();

@@ -9,7 +9,7 @@ import io.leveret.model.definition.VhostDefinition;
 import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.PasswordHash;
 import io.leveret.node.broker.auth.Permissions;
-import io.leveret.node.broker.auth.UsageElsewhere;
+import io.leveret.node.broker.auth.RemoteUsageProvider;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsDelta;
 import io.leveret.node.broker.definitions.InMemoryDefinitions;
@@ -21,7 +21,7 @@ import io.leveret.node.clients.ClientProtocol;
 import io.leveret.node.clients.ClientServer;
 import io.leveret.node.clients.TestSpools;
 import io.leveret.node.runtime.EventLoops;
-import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.HeapBudget;
 import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.RecordedFaults;
 import io.leveret.node.runtime.SecureRandomness;
@@ -43,7 +43,7 @@ public final class MemoryBroker implements AutoCloseable {
     public final InMemoryDefinitions definitions = new InMemoryDefinitions();
     public final Map<QueueName, MemoryQueue> queues = new ConcurrentHashMap<>();
     final RecordedFaults faults = new RecordedFaults();
-    public volatile long poolBytes = HeapShare.MESSAGES.bytes();
+    public volatile long poolBytes = HeapBudget.MESSAGES.bytes();
     public final MessagePool memory = new MessagePool(() -> poolBytes);
     /** While true, the disk cannot keep up with the publishers. */
     volatile boolean isCongested;
@@ -82,7 +82,7 @@ public final class MemoryBroker implements AutoCloseable {
                         vhosts,
                         authenticator,
                         permissions,
-                        UsageElsewhere.NOWHERE,
+                        RemoteUsageProvider.NOWHERE,
                         memory,
                         TestSpools.withoutDisk(),
                         this::askDisk),

@@ -2,25 +2,25 @@ package io.leveret.node.amqp.server;
 
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.broker.message.IdRangeSet;
+import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.message.RunSetBuilder;
-import io.leveret.node.broker.queue.DeliveryMemory;
-import io.leveret.node.broker.queue.LeaderSubscription;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueDemand;
-import io.leveret.node.broker.queue.QueueEnd;
 import io.leveret.node.broker.queue.QueueHandle;
-import io.leveret.node.broker.queue.QueueLeader;
 import io.leveret.node.broker.queue.QueueSettings;
-import io.leveret.node.broker.queue.QueueState;
 import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.broker.queue.SubscriptionOptions;
+import io.leveret.node.broker.queue.core.DeliveryMemory;
+import io.leveret.node.broker.queue.core.LeaderSubscription;
+import io.leveret.node.broker.queue.core.QueueDeletionListener;
+import io.leveret.node.broker.queue.core.QueueLeader;
+import io.leveret.node.broker.queue.core.QueueState;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ public final class MemoryQueue implements QueueHandle {
     MemoryQueue(QueueDefinition definition, SerialExecutor executor, NodeClock clock, Runnable lastConsumerLeft) {
         this.name = definition.name();
         this.executor = executor;
-        QueueEnd end = new QueueEnd() {
+        QueueDeletionListener end = new QueueDeletionListener() {
             @Override
             public void lastConsumerLeft() {
                 if (definition.isAutoDelete()) {
@@ -116,7 +116,7 @@ public final class MemoryQueue implements QueueHandle {
     }
 
     @Override
-    public void settle(Publisher publisher, long number, RunSet ids) {
+    public void settle(Publisher publisher, long number, IdRangeSet ids) {
         hand(publisher.executor(), () -> {
             leader.settle(ids);
             Runnable answer = () -> executor.handOver(publisher.executor(), () -> publisher.answered(number, true));
@@ -157,7 +157,7 @@ public final class MemoryQueue implements QueueHandle {
     }
 
     @Override
-    public void deadLettersSettled(Publisher publisher, MessageId floor, RunSet deadLetters) {}
+    public void deadLettersSettled(Publisher publisher, MessageId floor, IdRangeSet deadLetters) {}
 
     @Override
     public void publisherClosed(Publisher publisher) {}
@@ -243,7 +243,7 @@ public final class MemoryQueue implements QueueHandle {
 
         /** This queue never has another leader, so every settlement is final. */
         @Override
-        public int identified(long from, long to, RunSetBuilder ids) {
+        public int identified(long from, long to, IdRangeSetBuilder ids) {
             return (int) (to - from + 1);
         }
 

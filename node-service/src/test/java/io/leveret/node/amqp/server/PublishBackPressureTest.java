@@ -13,7 +13,7 @@ import io.leveret.node.amqp.wire.TxMethod;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.clients.ConnectionStatistics;
-import io.leveret.node.clients.MemoryHolderLog;
+import io.leveret.node.clients.MemoryWaitLogger;
 import io.leveret.node.runtime.ManualExecutor;
 import io.leveret.node.runtime.MessagePool;
 import io.netty.buffer.ByteBuf;
@@ -259,7 +259,7 @@ class PublishBackPressureTest {
         ManualExecutor timer = new ManualExecutor();
 
         try (LoggedLines log = new LoggedLines()) {
-            MemoryHolderLog.start(broker.memory, broker.server.connections(), timer);
+            MemoryWaitLogger.start(broker.memory, broker.server.connections(), timer);
             timer.advanceMillis(5_000);
 
             log.await("Connections that hold the most: " + name + " (user 'guest', vhost '/')");

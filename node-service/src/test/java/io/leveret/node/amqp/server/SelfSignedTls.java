@@ -40,7 +40,7 @@ public final class SelfSignedTls {
                 List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)),
                 () -> context,
                 TlsConfig.ClientCertificates.NOT_ASKED,
-                TlsConfig.LoginFrom.COMMON_NAME,
+                TlsConfig.UserNameSource.COMMON_NAME,
                 TlsProtocols.VERSIONS,
                 Runnable::run);
     }

@@ -14,7 +14,7 @@ import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.PropertyIndex;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.CommandCodec;
-import io.leveret.node.cluster.metadata.OpId;
+import io.leveret.node.cluster.metadata.ProposalId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -70,7 +70,7 @@ public class WireFuzzTest {
         // A client can make any table the arguments of a queue, which go into the metadata log.
         QueueDefinition queue = new QueueDefinition(QueueName.of("/", "q"), true, false, false, table);
         CommandCodec.encodeReadable(new CommandCodec.Proposal(
-                new OpId(new NodeName("a"), new UUID(0, 0), 1, 1, 1),
+                new ProposalId(new NodeName("a"), new UUID(0, 0), 1, 1, 1),
                 new ClusterCommand.Define(new DefinitionChange.DeclareQueue(queue, null))));
     }
 

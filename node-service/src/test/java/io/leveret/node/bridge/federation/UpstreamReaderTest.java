@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
-import io.leveret.node.bridge.AckMode;
+import io.leveret.node.bridge.plan.AckMode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +30,7 @@ class UpstreamReaderTest {
     @Test
     void defaultsAreThoseOfRabbitMq() {
         Upstream upstream =
-                UpstreamReader.read(parameter(UpstreamReader.UPSTREAM, LEAST), Map.of(), Upstream.Authors.OPERATOR);
+                UpstreamReader.read(parameter(UpstreamReader.UPSTREAM, LEAST), Map.of(), Upstream.LinkUsers.OPERATOR);
         assertThat(upstream.prefetch()).isEqualTo(1000);
         assertThat(upstream.reconnectSeconds()).isEqualTo(5);
         assertThat(upstream.ackMode()).isEqualTo(AckMode.ON_CONFIRM);
@@ -48,7 +48,7 @@ class UpstreamReaderTest {
         Upstream upstream = UpstreamReader.read(
                 parameter(UpstreamReader.UPSTREAM, value),
                 Map.of("upstream", "north", "exchange", "y", "max-hops", 3),
-                Upstream.Authors.OPERATOR);
+                Upstream.LinkUsers.OPERATOR);
         assertThat(upstream.exchange()).isEqualTo("y");
         assertThat(upstream.hopsMax()).isEqualTo(3);
         assertThat(upstream.addresses()).hasSize(2);

@@ -3,7 +3,7 @@ package io.leveret.node.bridge.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leveret.node.bridge.BrokerAddress;
+import io.leveret.node.bridge.plan.BrokerAddress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
-import io.leveret.node.bridge.AckMode;
-import io.leveret.node.bridge.SourceSettings;
+import io.leveret.node.bridge.plan.AckMode;
+import io.leveret.node.bridge.plan.SourceSettings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

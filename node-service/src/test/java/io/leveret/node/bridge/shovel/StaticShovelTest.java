@@ -6,8 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.leveret.model.NodeName;
 import io.leveret.model.NodeRole;
 import io.leveret.model.settings.RabbitMqSettings;
-import io.leveret.node.ControlFixture;
-import io.leveret.node.bridge.Bridges;
+import io.leveret.node.bridge.BridgeManager;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.SharedMetadata;
 import io.leveret.node.runtime.EventLoops;
@@ -15,6 +14,7 @@ import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.RecordedFaults;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
+import io.leveret.node.server.ControlFixture;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,12 +38,12 @@ class StaticShovelTest {
     private final RecordedFaults faults = new RecordedFaults();
     private final EventLoops loops = new EventLoops(2, faults);
     private final SharedMetadata metadata = new SharedMetadata();
-    private final Map<String, Bridges> nodes = new TreeMap<>();
+    private final Map<String, BridgeManager> nodes = new TreeMap<>();
     private final List<SharedMetadata.Node> stores = new ArrayList<>();
 
     @AfterEach
     void close() {
-        nodes.values().forEach(Bridges::close);
+        nodes.values().forEach(BridgeManager::close);
         stores.forEach(SharedMetadata.Node::close);
         loops.close();
         faults.assertNone();
@@ -64,8 +64,8 @@ class StaticShovelTest {
         SharedMetadata.Node store = metadata.node(new NodeName(node), 1, UUID.randomUUID());
         stores.add(store);
         metadata.apply(new ClusterCommand.NodeUp(store.localNode(), 1, store.storeId(), NodeRole.BROKER, Set.of()));
-        Bridges bridges = new Bridges(
-                new Bridges.Dependencies(
+        BridgeManager bridges = new BridgeManager(
+                new BridgeManager.Dependencies(
                         store,
                         null,
                         null,
@@ -75,7 +75,7 @@ class StaticShovelTest {
                         loops.next(),
                         new SystemClock(),
                         new SecureRandomness()),
-                List.of(new StaticShovels(ShovelFile.read(file))));
+                List.of(new StaticShovelPlanner(ShovelFile.read(file))));
         nodes.put(node, bridges);
         bridges.start();
     }

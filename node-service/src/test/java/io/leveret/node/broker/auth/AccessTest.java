@@ -55,13 +55,13 @@ class AccessTest {
     private boolean allows(UserName user, Permission permission, QueueName queue) {
         return permissions
                 .rights(user)
-                .known(Question.resource(Question.Kind.QUEUE, queue.vhost(), queue.value(), permission));
+                .known(AccessCheck.resource(AccessCheck.Kind.QUEUE, queue.vhost(), queue.value(), permission));
     }
 
     private boolean allows(UserName user, Permission permission, ExchangeName name) {
         return permissions
                 .rights(user)
-                .known(Question.resource(Question.Kind.EXCHANGE, name.vhost(), name.value(), permission));
+                .known(AccessCheck.resource(AccessCheck.Kind.EXCHANGE, name.vhost(), name.value(), permission));
     }
 
     private Login logIn(String user, String password, InetAddress from) {

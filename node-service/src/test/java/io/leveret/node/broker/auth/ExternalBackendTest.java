@@ -37,7 +37,7 @@ class ExternalBackendTest {
     private Authenticator authenticator;
 
     /** It accepts every name with the password "ldap". */
-    private static final class Directory implements AuthBackend, Rights {
+    private static final class Directory implements AuthBackend, Authorizer {
         private final Queue<Runnable> unanswered = new ArrayDeque<>();
         private boolean isFrozen;
         private boolean allows = true;
@@ -78,17 +78,17 @@ class ExternalBackendTest {
         }
 
         @Override
-        public Rights rights(Account account) {
+        public Authorizer rights(Account account) {
             return this;
         }
 
         @Override
-        public Boolean known(Question question) {
+        public Boolean known(AccessCheck question) {
             return null;
         }
 
         @Override
-        public CompletionStage<Boolean> ask(Question question, Consumer<String> notes) {
+        public CompletionStage<Boolean> ask(AccessCheck question, Consumer<String> notes) {
             requests++;
             return answer(() -> allows);
         }
@@ -127,7 +127,7 @@ class ExternalBackendTest {
         return authenticator.logIn(user, password.getBytes(UTF_8), HERE).toCompletableFuture();
     }
 
-    private UserRights rights(String user, String password) {
+    private PermissionChecker rights(String user, String password) {
         return authenticator.rightsOf(logIn(user, password).getNow(null));
     }
 
@@ -258,7 +258,7 @@ class ExternalBackendTest {
     @Test
     void aBusyClientNeverWaitsAgainAndLosesARevokedRight() {
         start(false, "ldap");
-        UserRights rights = rights("bob", "ldap");
+        PermissionChecker rights = rights("bob", "ldap");
         rights.readQueue(QUEUE);
         directory.isFrozen = true;
         directory.allows = false;
@@ -273,7 +273,7 @@ class ExternalBackendTest {
     @Test
     void anIdleClientAsksAgainAndHearsOfTheOutage() {
         start(false, "ldap");
-        UserRights rights = rights("bob", "ldap");
+        PermissionChecker rights = rights("bob", "ldap");
         rights.readQueue(QUEUE);
         outage();
         assertThatThrownBy(() -> rights.readQueue(QUEUE))
@@ -284,11 +284,11 @@ class ExternalBackendTest {
     @Test
     void aCommandWithSeveralQuestionsEndsWithASlowBackend() {
         start(false, "ldap");
-        UserRights rights = rights("bob", "ldap");
+        PermissionChecker rights = rights("bob", "ldap");
         directory.isFrozen = true;
         Runnable command = () -> rights.declareQueue(QUEUE, Map.of("x-dead-letter-exchange", "x"));
         for (int question = 0; question < 3; question++) {
-            assertThatThrownBy(command::run).isInstanceOf(AnswerPendingException.class);
+            assertThatThrownBy(command::run).isInstanceOf(AuthorizationPendingException.class);
             clock.advanceMillis(4_000);
             directory.answerAll();
         }

@@ -3,7 +3,7 @@ package io.leveret.node.broker.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.VhostName;
-import io.leveret.node.broker.auth.Question.Kind;
+import io.leveret.node.broker.auth.AccessCheck.Kind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,13 +48,13 @@ class ScopeTest {
     @Test
     void anyScopeOpensItsVhostButOnlyAThirdPartAllowsKeys() {
         Scope scope = Scope.parse("write:%2F/logs*");
-        Question topic = Question.topic(ROOT, "logs", Permission.WRITE, "eu.a");
+        AccessCheck topic = AccessCheck.topic(ROOT, "logs", Permission.WRITE, "eu.a");
 
-        assertThat(scope.allows(Question.vhost(ROOT, ""))).isTrue();
-        assertThat(scope.allows(Question.vhost(new VhostName("shop"), ""))).isFalse();
-        assertThat(scope.allows(Question.resource(Kind.QUEUE, ROOT, "logs1", Permission.WRITE)))
+        assertThat(scope.allows(AccessCheck.vhost(ROOT, ""))).isTrue();
+        assertThat(scope.allows(AccessCheck.vhost(new VhostName("shop"), ""))).isFalse();
+        assertThat(scope.allows(AccessCheck.resource(Kind.QUEUE, ROOT, "logs1", Permission.WRITE)))
                 .isTrue();
-        assertThat(scope.allows(Question.resource(Kind.QUEUE, ROOT, "logs1", Permission.READ)))
+        assertThat(scope.allows(AccessCheck.resource(Kind.QUEUE, ROOT, "logs1", Permission.READ)))
                 .isFalse();
         assertThat(scope.allows(topic)).isFalse();
         assertThat(Scope.parse("write:*/logs/eu.*").allows(topic)).isTrue();

@@ -122,8 +122,8 @@ class CodecTest {
     @Test
     void valuesKeepTheirTypes() {
         RecordWriter out = new RecordWriter();
-        FieldValues.writeTable(out, TABLE);
-        Map<String, Object> back = FieldValues.readTable(new RecordReader(out.toByteArray()));
+        FieldValueCodec.writeTable(out, TABLE);
+        Map<String, Object> back = FieldValueCodec.readTable(new RecordReader(out.toByteArray()));
         assertThat(back).usingRecursiveComparison().isEqualTo(TABLE);
         assertThat(back.get("byte")).isEqualTo((byte) -3);
         assertThat(back.get("short")).isEqualTo((short) -300);
@@ -133,7 +133,7 @@ class CodecTest {
     void theImageIsDecodedAsItWasEncodedAfterEveryChange() {
         DefinitionsImage image = DefinitionsImage.EMPTY;
         for (DefinitionChange change : changes()) {
-            DefinitionChange.Applied applied = change.applyTo(image);
+            DefinitionChange.AppliedChange applied = change.applyTo(image);
             assertThat(applied.outcome().isRefused())
                     .as("%s", applied)
                     .isEqualTo(change instanceof DefinitionChange.DeleteGlobalParameter);
@@ -216,14 +216,15 @@ class CodecTest {
             value = List.of(value);
         }
         Object deep = value;
-        assertThatThrownBy(() -> FieldValues.write(new RecordWriter(), deep)).isInstanceOf(CodecException.class);
+        assertThatThrownBy(() -> FieldValueCodec.write(new RecordWriter(), deep))
+                .isInstanceOf(CodecException.class);
         RecordWriter out = new RecordWriter();
         for (int i = 0; i < 131; i++) {
             out.putByte(13);
             out.putVar(1);
         }
         out.putByte(0);
-        assertThatThrownBy(() -> FieldValues.read(new RecordReader(out.toByteArray())))
+        assertThatThrownBy(() -> FieldValueCodec.read(new RecordReader(out.toByteArray())))
                 .isInstanceOf(CodecException.class);
     }
 }

@@ -32,7 +32,7 @@ class DefinitionChangeTest {
     private DefinitionsDelta delta = DefinitionsDelta.NONE;
 
     private Outcome apply(DefinitionChange change) {
-        DefinitionChange.Applied applied = change.applyTo(image);
+        DefinitionChange.AppliedChange applied = change.applyTo(image);
         image = applied.image();
         delta = applied.delta();
         return applied.outcome();

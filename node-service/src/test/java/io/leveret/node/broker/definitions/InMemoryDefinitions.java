@@ -70,7 +70,7 @@ public final class InMemoryDefinitions implements Definitions {
 
     /** Agrees on a change of another node. */
     public synchronized Outcome agree(DefinitionChange change) {
-        DefinitionChange.Applied result = change.applyTo(agreed);
+        DefinitionChange.AppliedChange result = change.applyTo(agreed);
         agreed = result.image();
         if (!isBehind) {
             applied = agreed;

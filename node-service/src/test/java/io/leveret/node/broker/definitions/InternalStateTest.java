@@ -76,7 +76,7 @@ class InternalStateTest {
         Set<Class<?>> kinds = new HashSet<>();
         for (Line each : lines()) {
             DefinitionChange change = change(each.change());
-            DefinitionChange.Applied applied = change.applyTo(image);
+            DefinitionChange.AppliedChange applied = change.applyTo(image);
             image = applied.image();
             kinds.add(change.getClass());
 
@@ -154,10 +154,10 @@ class InternalStateTest {
     void anyValueThatAUserHasStoredUnderAReservedNameCanBeRead() {
         for (Object odd :
                 List.of(5, "", List.of(1), Map.of("held", List.of(1), "boot", "x", "author", "x".repeat(300)))) {
-            assertThat(InternalCodec.global("leveret-feature:", odd)).isInstanceOf(SetFeatureFlag.class);
-            assertThat(InternalCodec.global("leveret-release:", odd)).isInstanceOf(SetRelease.class);
-            assertThat(InternalCodec.global("leveret-migration", odd)).isInstanceOf(SetMigration.class);
-            assertThat(InternalCodec.put(new ParameterDefinition(V, "vhost-settings", "settings", odd, null)))
+            assertThat(InternalStateCodec.global("leveret-feature:", odd)).isInstanceOf(SetFeatureFlag.class);
+            assertThat(InternalStateCodec.global("leveret-release:", odd)).isInstanceOf(SetRelease.class);
+            assertThat(InternalStateCodec.global("leveret-migration", odd)).isInstanceOf(SetMigration.class);
+            assertThat(InternalStateCodec.put(new ParameterDefinition(V, "vhost-settings", "settings", odd, null)))
                     .isInstanceOf(SetVhostSettings.class);
         }
     }

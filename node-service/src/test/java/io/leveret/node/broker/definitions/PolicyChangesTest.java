@@ -65,7 +65,7 @@ class PolicyChangesTest {
     @Test
     void randomChangesAgreeWithACompleteEvaluation() {
         Random random = new Random(1);
-        PolicyMatchers matchers = new PolicyMatchers();
+        PolicyMatcherCache matchers = new PolicyMatcherCache();
         for (int round = 0; round < 200; round++) {
             DefinitionsImage before = image;
             for (int changes = 1 + random.nextInt(3); changes > 0; changes--) {

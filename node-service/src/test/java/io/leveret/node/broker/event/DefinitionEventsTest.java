@@ -42,7 +42,7 @@ class DefinitionEventsTest {
 
     /** The events of a change, each as its kind and what {@link #shown} leaves of its fields. */
     private List<String> events(DefinitionChange change) {
-        DefinitionChange.Applied applied = change.applyTo(image);
+        DefinitionChange.AppliedChange applied = change.applyTo(image);
         assertThat(applied.outcome().isRefused())
                 .as(applied.outcome().toString())
                 .isFalse();
@@ -175,7 +175,7 @@ class DefinitionEventsTest {
             waiting.add(task);
         });
         VhostName main = PredeclaredExchanges.EVENTS.vhost();
-        DefinitionChange.Applied applied =
+        DefinitionChange.AppliedChange applied =
                 new DefinitionChange.PutVhost(new VhostDefinition(V, "", List.of())).applyTo(DefinitionsImage.EMPTY);
         AuthoredChange change = new AuthoredChange("ann", applied.delta(), DefinitionsImage.EMPTY, applied.image());
         definitions.agree(new DefinitionChange.PutVhost(new VhostDefinition(main, "", List.of())));

@@ -8,7 +8,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.Delivery;
-import io.leveret.node.ControlFixture;
+import io.leveret.node.server.ControlFixture;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -23,7 +23,7 @@ class RecordPiecesTest {
                 case 2 -> out.putFixedLong(random.nextLong());
                 case 3 -> out.putText("text " + i);
                 case 4 -> out.putBytes(new byte[random.nextInt(3 * PIECE)]);
-                default -> out.putRuns(RunSet.of(new MessageId(1, i), new MessageId(1, i + 2)));
+                default -> out.putRuns(IdRangeSet.of(new MessageId(1, i), new MessageId(1, i + 2)));
             }
         }
     }

@@ -13,16 +13,16 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.VhostDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.InMemoryDefinitions;
-import io.leveret.node.broker.message.CopyHeaders;
+import io.leveret.node.broker.message.CcHeaders;
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.MessageProperties;
-import io.leveret.node.broker.message.Origin;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.DeadLetterSink;
+import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.DeadLetterSource;
-import io.leveret.node.broker.queue.QueueEvent.Reason;
 import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.queue.core.DeadLetterSink;
+import io.leveret.node.broker.queue.core.QueueEvent.Reason;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.runtime.NodeClock;
@@ -118,12 +118,12 @@ class DeadLetterRouterTest {
         definitions.agree(FeatureFlags.enabling(Feature.BCC_KEYS.flag()));
         declare("s", Map.of("x-dead-letter-exchange", ""));
         Message stored = vhosts.find(ROOT)
-                .path(WayIn.MOVE)
+                .path(PublishSource.MOVE)
                 .admit(message("s", Map.of("BCC", List.of("target")), null))
                 .message();
         die(sink("s"), stored, Reason.EXPIRED);
         assertThat(death(last(), 0)).containsEntry("routing-keys", List.of("s"));
-        assertThat(MessageProperties.of(CopyHeaders.shown(last())).headers()).doesNotContainKey("BCC");
+        assertThat(MessageProperties.of(CcHeaders.shown(last())).headers()).doesNotContainKey("BCC");
 
         declare("keyed", Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "s"));
         die(sink("keyed"), stored, Reason.EXPIRED);
@@ -298,9 +298,9 @@ class DeadLetterRouterTest {
         declare("s", Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "target"));
         DeadLetterSink sink = sink("s");
         die(sink, message("s", Map.of(), null), Reason.REJECTED);
-        assertThat(last().origin()).isEqualTo(Origin.ofDeadLetter(7, new MessageId(1, 1)));
+        assertThat(last().origin()).isEqualTo(PublishId.ofDeadLetter(7, new MessageId(1, 1)));
         assertThat(timers).isEmpty();
-        sink.settled(RunSet.range(1, 1, 5), new MessageId(1, 6));
+        sink.settled(IdRangeSet.range(1, 1, 5), new MessageId(1, 6));
         timers.remove(0).run();
         assertThat(queue("target").settledDeadLetters).containsExactly("1/6 [1/1]");
     }
@@ -339,7 +339,7 @@ class DeadLetterRouterTest {
         timers.remove(0).run();
         assertThat(committed).hasSize(1);
         assertThat(timers).isEmpty();
-        assertThat(last().origin()).isEqualTo(Origin.ofDeadLetter(7, new MessageId(1, 1)));
+        assertThat(last().origin()).isEqualTo(PublishId.ofDeadLetter(7, new MessageId(1, 1)));
     }
 
     @Test

@@ -6,7 +6,7 @@ import io.leveret.model.QueueName;
 import io.leveret.node.broker.message.FieldTableCodec;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
-import io.leveret.node.broker.queue.QueueEvent.Reason;
+import io.leveret.node.broker.queue.core.QueueEvent.Reason;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -1,9 +1,9 @@
 package io.leveret.node.broker.vhost;
 
 import io.leveret.model.QueueName;
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueDemand;
@@ -70,7 +70,7 @@ final class StoredQueue implements QueueHandle {
     }
 
     @Override
-    public void settle(Publisher publisher, long number, RunSet ids) {
+    public void settle(Publisher publisher, long number, IdRangeSet ids) {
         throw new UnsupportedOperationException();
     }
 
@@ -80,7 +80,7 @@ final class StoredQueue implements QueueHandle {
     }
 
     @Override
-    public void deadLettersSettled(Publisher publisher, MessageId floor, RunSet deadLetters) {
+    public void deadLettersSettled(Publisher publisher, MessageId floor, IdRangeSet deadLetters) {
         settledDeadLetters.add(floor + " " + deadLetters);
     }
 

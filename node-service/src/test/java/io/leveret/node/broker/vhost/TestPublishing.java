@@ -1,6 +1,6 @@
 package io.leveret.node.broker.vhost;
 
-import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.HeapBudget;
 import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.SecureRandomness;
 
@@ -17,7 +17,7 @@ public final class TestPublishing {
     }
 
     public static PublishServices with(ReplyRoutes replies) {
-        return with(replies, new MessagePool(HeapShare.MESSAGES::bytes));
+        return with(replies, new MessagePool(HeapBudget.MESSAGES::bytes));
     }
 
     private static PublishServices with(ReplyRoutes replies, MessagePool memory) {

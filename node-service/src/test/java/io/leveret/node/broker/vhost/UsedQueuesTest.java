@@ -3,7 +3,7 @@ package io.leveret.node.broker.vhost;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.QueueName;
-import io.leveret.node.broker.queue.UsedQueues;
+import io.leveret.node.broker.queue.PublishTargets;
 import io.leveret.node.runtime.MessagePool;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class UsedQueuesTest {
     @Test
     void aLongLivedPublisherForgetsDeletedQueuesAlsoIfTheirNameReturns() {
-        UsedQueues used = new UsedQueues();
+        PublishTargets used = new PublishTargets();
         StoredQueue lasting = new StoredQueue(QueueName.of("/", "lasting"));
         used.add(lasting);
         List<StoredQueue> brief = new ArrayList<>();
@@ -23,7 +23,7 @@ class UsedQueuesTest {
             queue.isDeleted = true;
         }
 
-        used.close(new Confirms(new ManualExecutor(new ArrayList<>()), new MessagePool(() -> 0), false, null));
+        used.close(new ConfirmAggregator(new ManualExecutor(new ArrayList<>()), new MessagePool(() -> 0), false, null));
 
         assertThat(lasting.closedPublishers).isOne();
         assertThat(brief).filteredOn(each -> each.closedPublishers > 0).hasSizeLessThan(20);

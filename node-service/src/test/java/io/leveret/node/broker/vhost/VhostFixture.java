@@ -8,8 +8,8 @@ import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.VhostDefinition;
+import io.leveret.node.broker.auth.PermissionChecker;
 import io.leveret.node.broker.auth.Permissions;
-import io.leveret.node.broker.auth.UserRights;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.InMemoryDefinitions;
 import io.leveret.node.broker.message.Message;
@@ -116,14 +116,14 @@ abstract class VhostFixture {
         return new Message(exchange, key, header, new byte[] {1}, false);
     }
 
-    Routed admit(WayIn way, Message message) {
-        UserRights operator = new UserRights(new Permissions(definitions), null);
-        return vhost.path(way, operator, () -> new Firehose.Tap("test", 1, "guest"))
+    RoutedMessage admit(PublishSource way, Message message) {
+        PermissionChecker operator = new PermissionChecker(new Permissions(definitions), null);
+        return vhost.path(way, operator, () -> new Firehose.TraceContext("test", 1, "guest"))
                 .admit(message);
     }
 
     List<String> routed(String exchange, String key, Object... headers) {
-        return admit(WayIn.CLIENT, message(exchange, key, headers)).queues().stream()
+        return admit(PublishSource.CLIENT, message(exchange, key, headers)).queues().stream()
                 .map(handle -> handle.name().value())
                 .sorted()
                 .toList();

@@ -55,8 +55,8 @@ class VirtualHostTest extends VhostFixture {
 
         assertThat(routed("", "nosuch")).isEmpty();
         assertThat(routed("", "passing")).containsExactly("passing");
-        assertThat(admit(WayIn.STANDBY, message("", "a")).queues()).hasSize(1);
-        assertThat(admit(WayIn.DEAD_LETTER, message("", "a")).queues()).hasSize(1);
+        assertThat(admit(PublishSource.STANDBY, message("", "a")).queues()).hasSize(1);
+        assertThat(admit(PublishSource.DEAD_LETTER, message("", "a")).queues()).hasSize(1);
     }
 
     @Test
@@ -74,7 +74,8 @@ class VirtualHostTest extends VhostFixture {
                     "",
                     Map.of())));
             assertThat(routed("amq.fanout", "")).isEmpty();
-            assertThat(admit(WayIn.DEAD_LETTER, message("", each)).queues()).isEmpty();
+            assertThat(admit(PublishSource.DEAD_LETTER, message("", each)).queues())
+                    .isEmpty();
         }
         assertThat(routed("later", "k", "x-delay", 5)).contains("amq.delayed.later");
     }
@@ -124,7 +125,8 @@ class VirtualHostTest extends VhostFixture {
     @Test
     void ccAndBccNameFurtherRoutingKeysAndBccIsRemovedWhileOlderNodesMayDeliver() {
         declare("a", "b", "c");
-        Routed routed = admit(WayIn.CLIENT, message("", "a", "CC", List.of("b"), "BCC", List.of("c", "a")));
+        RoutedMessage routed =
+                admit(PublishSource.CLIENT, message("", "a", "CC", List.of("b"), "BCC", List.of("c", "a")));
         assertThat(routed.queues()).hasSize(3);
         assertThat(MessageProperties.of(routed.message()).headers()).containsOnlyKeys("CC");
         now(vhost.bindQueue("b", "amq.direct", "2", Map.of(), ME));
@@ -142,7 +144,7 @@ class VirtualHostTest extends VhostFixture {
         String before = "0161" + "42ff" + "0162" + "5300000002c328";
         String after = "0163" + "69ffffffff" + "0164" + "7405";
         byte[] header = HexFormat.of().parseHex("200000000027" + before + blind + after);
-        Routed routed = admit(WayIn.CLIENT, new Message("", "a", header, new byte[0], false));
+        RoutedMessage routed = admit(PublishSource.CLIENT, new Message("", "a", header, new byte[0], false));
         assertThat(routed.queues()).hasSize(2);
         assertThat(HexFormat.of().formatHex(routed.message().header())).isEqualTo("200000000018" + before + after);
     }
@@ -156,7 +158,8 @@ class VirtualHostTest extends VhostFixture {
                         BrokerException.class,
                         refusal -> assertThat(refusal.kind()).isEqualTo(Kind.ACCESS_REFUSED))
                 .hasMessage("cannot publish to internal exchange 'xint' in vhost '/'");
-        assertThat(admit(WayIn.DEAD_LETTER, message("xint", "k")).queues()).isEmpty();
+        assertThat(admit(PublishSource.DEAD_LETTER, message("xint", "k")).queues())
+                .isEmpty();
     }
 
     @Test
@@ -182,8 +185,9 @@ class VirtualHostTest extends VhostFixture {
         declare("a", "b");
         now(vhost.bindQueue("a", "amq.fanout", "", Map.of(), ME));
         now(vhost.bindQueue("b", "amq.fanout", "", Map.of(), ME));
-        assertThat(admit(WayIn.CLIENT, message("amq.fanout", "")).queues()).hasSize(2);
-        assertThat(admit(WayIn.CLIENT, message("", "nosuch")).queues()).isEmpty();
+        assertThat(admit(PublishSource.CLIENT, message("amq.fanout", "")).queues())
+                .hasSize(2);
+        assertThat(admit(PublishSource.CLIENT, message("", "nosuch")).queues()).isEmpty();
     }
 
     @Test
@@ -194,7 +198,8 @@ class VirtualHostTest extends VhostFixture {
         }
 
         for (int i = 0; i < 2_000; i++) {
-            assertThat(admit(WayIn.CLIENT, message("amq.topic", "k" + i)).queues())
+            assertThat(admit(PublishSource.CLIENT, message("amq.topic", "k" + i))
+                            .queues())
                     .hasSize(200);
             assertThat(vhosts.routes().bytes()).isLessThanOrEqualTo(RouteCache.BYTES_MAX);
         }

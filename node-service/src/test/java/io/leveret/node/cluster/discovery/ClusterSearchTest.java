@@ -42,7 +42,7 @@ class ClusterSearchTest {
             List<ClusterSearch> searches = IntStream.range(0, NODES)
                     .mapToObj(node -> search(node, isListed, FOUNDERS))
                     .toList();
-            List<List<Greeting>> said = new ArrayList<>();
+            List<List<DiscoveryResponse>> said = new ArrayList<>();
             searches.forEach(each -> said.add(new ArrayList<>(List.of(each.greeting()))));
             Map<Integer, String> clusters = new HashMap<>();
             for (int step = 0; step < 10_000 && clusters.size() < NODES; step++) {
@@ -50,15 +50,15 @@ class ClusterSearchTest {
                 if (clusters.containsKey(node)) {
                     continue;
                 }
-                List<Greeting> answers = said.stream()
+                List<DiscoveryResponse> answers = said.stream()
                         .filter(each -> random.nextBoolean())
                         .map(each -> each.get(Math.max(0, each.size() - 1 - random.nextInt(2))))
                         .toList();
                 Optional<Roster> found = searches.get(node).round(answers);
-                Greeting own = searches.get(node).greeting();
+                DiscoveryResponse own = searches.get(node).greeting();
                 found.ifPresent(each -> clusters.put(node, each.clusterId()));
                 said.get(node)
-                        .add(found.map(each -> new Greeting(own.node(), each.clusterId(), each.members()))
+                        .add(found.map(each -> new DiscoveryResponse(own.node(), each.clusterId(), each.members()))
                                 .orElse(own));
             }
             assertThat(clusters).as("seed %d", seed).hasSize(NODES);
@@ -69,9 +69,9 @@ class ClusterSearchTest {
     @Test
     void onlyAnExpectedMajorityFoundsAClusterWithoutTheOthers() {
         List<MemberAddress> three = List.of(address(0), address(1), address(2));
-        List<Greeting> answers = three.stream()
+        List<DiscoveryResponse> answers = three.stream()
                 .skip(1)
-                .map(each -> new Greeting(each.name(), null, three))
+                .map(each -> new DiscoveryResponse(each.name(), null, three))
                 .toList();
 
         ClusterSearch search = search(0, true, FOUNDERS);
@@ -90,8 +90,8 @@ class ClusterSearchTest {
         ClusterSearch search = search(0, false, FOUNDERS);
 
         assertThat(search.round(List.of(
-                        new Greeting(new NodeName("1"), "one", List.of()),
-                        new Greeting(new NodeName("2"), "other", List.of()))))
+                        new DiscoveryResponse(new NodeName("1"), "one", List.of()),
+                        new DiscoveryResponse(new NodeName("2"), "other", List.of()))))
                 .isEmpty();
         assertThat(search.obstacle()).contains("[1, 2] belong to different clusters");
     }

@@ -8,7 +8,7 @@ import io.leveret.node.cluster.lease.LeaseContext.PeerState;
 import io.leveret.node.cluster.lease.LeaseGrantor.Ack;
 import io.leveret.node.cluster.lease.LeaseGrantor.Grant;
 import io.leveret.node.cluster.lease.SimulatedLeases.Node;
-import io.leveret.node.cluster.metadata.LogPoint;
+import io.leveret.node.cluster.metadata.LogPosition;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -168,7 +168,7 @@ class RoutingLeaseTest {
     @Test
     void theWireFormatIsStable() {
         int hash = LeaseGrantor.hash(Set.of(b.name, a.name));
-        Grant grant = new Grant(hash, new LogPoint(1, 2, 3));
+        Grant grant = new Grant(hash, new LogPosition(1, 2, 3));
         Ack ack = new Ack(hash, 5, Map.of(c.name, 300L));
 
         assertThat(hex(grant.encode())).isEqualTo("0001b402" + "00000001" + "0000000000000002" + "0000000000000003");

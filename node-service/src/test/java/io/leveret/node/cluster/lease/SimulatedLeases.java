@@ -2,8 +2,8 @@ package io.leveret.node.cluster.lease;
 
 import io.leveret.model.NodeName;
 import io.leveret.node.cluster.lease.LeaseContext.PeerState;
-import io.leveret.node.cluster.metadata.LogPoint;
-import io.leveret.node.cluster.peer.PeerAnswer;
+import io.leveret.node.cluster.metadata.LogPosition;
+import io.leveret.node.cluster.peer.PeerResponse;
 import io.leveret.node.cluster.peer.PeerServiceId;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.ManualExecutor;
@@ -227,12 +227,12 @@ final class SimulatedLeases {
         }
 
         @Override
-        public LogPoint definitionsVersion() {
-            return new LogPoint(0, 1, applied);
+        public LogPosition definitionsVersion() {
+            return new LogPosition(0, 1, applied);
         }
 
         @Override
-        public CompletionStage<?> reach(LogPoint point) {
+        public CompletionStage<?> reach(LogPosition point) {
             if (point.index() <= applied) {
                 return CompletableFuture.completedFuture(null);
             }
@@ -243,7 +243,7 @@ final class SimulatedLeases {
         }
 
         @Override
-        public CompletionStage<PeerAnswer> send(
+        public CompletionStage<PeerResponse> send(
                 NodeName peer, PeerServiceId service, ByteBuffer request, long timeoutNanos) {
             Process target = nodes.stream()
                     .filter(each -> each.name.equals(peer))
@@ -251,10 +251,10 @@ final class SimulatedLeases {
                     .orElseThrow()
                     .process;
             if (target == null) {
-                return CompletableFuture.completedFuture(new PeerAnswer.NotSent());
+                return CompletableFuture.completedFuture(new PeerResponse.NotSent());
             }
-            CompletableFuture<PeerAnswer> answer = new CompletableFuture<>();
-            schedule(() -> answer.complete(new PeerAnswer.Unknown("timed out")), timeoutNanos);
+            CompletableFuture<PeerResponse> answer = new CompletableFuture<>();
+            schedule(() -> answer.complete(new PeerResponse.Unknown("timed out")), timeoutNanos);
             transmit(
                     target,
                     () -> target.handle(node.name, service, request)
@@ -262,8 +262,8 @@ final class SimulatedLeases {
                                     this,
                                     () -> answer.complete(
                                             failure == null
-                                                    ? new PeerAnswer.Answered(response)
-                                                    : new PeerAnswer.Refused(failure.getMessage())))));
+                                                    ? new PeerResponse.Success(response)
+                                                    : new PeerResponse.Refused(failure.getMessage())))));
             return answer;
         }
 

@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Test;
 class ClusterImageTest {
     private static final UUID STORE = new UUID(7, 9);
 
-    private static OpId op(long boot, long number, long floor) {
-        return new OpId(n("a"), STORE, boot, number, floor);
+    private static ProposalId op(long boot, long number, long floor) {
+        return new ProposalId(n("a"), STORE, boot, number, floor);
     }
 
     private static ClusterCommand vhost(String name) {
@@ -60,7 +60,7 @@ class ClusterImageTest {
     @Test
     void resultsSurviveASnapshot() {
         ClusterImage.Applied first = ClusterImage.EMPTY.apply(1, op(1, 1, 1), deleteVhost("none"));
-        ClusterImage restored = ImageBytes.decode(ImageBytes.encode(first.image()));
+        ClusterImage restored = SnapshotCodec.decode(SnapshotCodec.encode(first.image()));
         ClusterImage.Applied again = restored.apply(2, op(1, 1, 1), deleteVhost("none"));
         assertThat(again.outcome()).isEqualTo(first.outcome());
         assertThat(again.outcome().isRefused()).isTrue();
@@ -143,10 +143,10 @@ class ClusterImageTest {
                 String where = "-Dmetadata.seed=" + seed + ", entry " + index + ": " + command;
                 RandomCommands.check(before, one, where);
                 if (random.nextInt(40) == 0) {
-                    two = ImageBytes.decode(ImageBytes.encode(two));
+                    two = SnapshotCodec.decode(SnapshotCodec.encode(two));
                 }
             }
-            assertThat(ImageBytes.encode(two)).as("seed %d", seed).isEqualTo(ImageBytes.encode(one));
+            assertThat(SnapshotCodec.encode(two)).as("seed %d", seed).isEqualTo(SnapshotCodec.encode(one));
         }
     }
 
@@ -217,11 +217,11 @@ class ClusterImageTest {
         ClusterImage image = ClusterImage.EMPTY;
         long index = 0;
         for (ClusterCommand command : commands()) {
-            OpId op = op(1, ++index, 1);
+            ProposalId op = op(1, ++index, 1);
             lines.add(HexFormat.of().formatHex(CommandCodec.encode(new CommandCodec.Proposal(op, command))));
             image = image.apply(index, op, command).image();
         }
-        lines.add(HexFormat.of().formatHex(ImageBytes.encode(image)));
+        lines.add(HexFormat.of().formatHex(SnapshotCodec.encode(image)));
         assertThat(golden("metadata-v4.hex"))
                 .as("expected content:%n%s%n", String.join("\n", lines))
                 .isEqualTo(lines);
@@ -229,7 +229,7 @@ class ClusterImageTest {
 
     @Test
     void anImageFromBeforeThereWereAddressesIsRead() throws IOException {
-        ClusterImage image = ImageBytes.decode(
+        ClusterImage image = SnapshotCodec.decode(
                 HexFormat.of().parseHex(golden("metadata-v3.hex").get(0)));
 
         assertThat(image.tasks()).containsOnlyKeys("kept");
@@ -247,9 +247,9 @@ class ClusterImageTest {
     @Test
     void anyFlippedBitIsDetected() {
         byte[] command = CommandCodec.encode(new CommandCodec.Proposal(op(1, 1, 1), vhost("v")));
-        byte[] image = ImageBytes.encode(new Scenario().image);
+        byte[] image = SnapshotCodec.encode(new Scenario().image);
         assertEveryFlipIsFound(command, CommandCodec::decode);
-        assertEveryFlipIsFound(image, ImageBytes::decode);
+        assertEveryFlipIsFound(image, SnapshotCodec::decode);
     }
 
     private static void assertEveryFlipIsFound(byte[] bytes, Function<byte[], ?> decode) {

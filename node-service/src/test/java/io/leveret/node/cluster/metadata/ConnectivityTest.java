@@ -9,13 +9,13 @@ import io.leveret.model.control.WhatIf;
 import io.leveret.model.view.BrokenLink;
 import io.leveret.model.view.SafetyReason;
 import io.leveret.node.cluster.safety.Connectivity;
-import io.leveret.node.cluster.safety.Forecast;
-import io.leveret.node.cluster.safety.Forecast.Departure;
-import io.leveret.node.cluster.safety.QueueVerdicts;
-import io.leveret.node.cluster.safety.QueueVerdicts.LeaderState;
+import io.leveret.node.cluster.safety.DepartureForecast;
+import io.leveret.node.cluster.safety.DepartureForecast.Departure;
+import io.leveret.node.cluster.safety.QueueSafetyClassifier;
+import io.leveret.node.cluster.safety.QueueSafetyClassifier.LeaderState;
 import io.leveret.node.cluster.safety.QuorumRisk;
 import io.leveret.node.cluster.safety.ReadinessRule;
-import io.leveret.node.cluster.safety.Safety;
+import io.leveret.node.cluster.safety.SafetyAnalysis;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +71,7 @@ class ConnectivityTest {
 
         assertThat(stop(Connectivity.COMPLETE, "a").isSafe()).isTrue();
         assertThat(stop(broken("ac"), "a").isSafe()).isFalse();
-        assertThat(new Forecast(s.image, broken("ac"), Departure.STOP, List.of(n("a"))).mirrorCritical())
+        assertThat(new DepartureForecast(s.image, broken("ac"), Departure.STOP, List.of(n("a"))).mirrorCritical())
                 .hasSize(1);
     }
 
@@ -206,12 +206,12 @@ class ConnectivityTest {
     }
 
     private WhatIf stop(Connectivity links, String node) {
-        return new Forecast(s.image, links, Departure.STOP, List.of(n(node))).report(voters());
+        return new DepartureForecast(s.image, links, Departure.STOP, List.of(n(node))).report(voters());
     }
 
     private SafetyReason reason(String queue, Connectivity links) {
-        return new QueueVerdicts(s.image, links, voters(), true)
-                .of(new Safety(s.image).of(s.queue(queue)), LeaderState.SERVING)
+        return new QueueSafetyClassifier(s.image, links, voters(), true)
+                .of(new SafetyAnalysis(s.image).of(s.queue(queue)), LeaderState.SERVING)
                 .knownReason();
     }
 

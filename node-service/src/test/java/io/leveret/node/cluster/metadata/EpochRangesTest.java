@@ -13,7 +13,7 @@ import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.ImageCodec;
 import io.leveret.node.broker.definitions.Outcome;
-import io.leveret.node.broker.definitions.Replication;
+import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import java.util.List;
@@ -49,14 +49,14 @@ class EpochRangesTest {
         return applied.outcome();
     }
 
-    private Replication follow(long activeBase) {
-        Replication next = image.definitions()
+    private VhostReplicationState follow(long activeBase) {
+        VhostReplicationState next = image.definitions()
                 .replication(VHOST)
-                .with(Replication.Role.PASSIVE)
+                .with(VhostReplicationState.Role.PASSIVE)
                 .withSource(List.of("amqp://a"))
                 .withUsers(List.of("u"))
-                .with(new Replication.Pair("p", 2))
-                .with(new Replication.Copied(3, activeBase, 5, 6))
+                .with(new VhostReplicationState.Pair("p", 2))
+                .with(new VhostReplicationState.ReplicationProgress(3, activeBase, 5, 6))
                 .withEpochBase(EpochRanges.above(image, VHOST, activeBase, 5))
                 .revised();
         apply(new ClusterCommand.Define(new DefinitionChange.SetReplication(VHOST, next)));
@@ -80,9 +80,9 @@ class EpochRangesTest {
 
     @Test
     void aQueueThatIsDeclaredAgainUsesNewMessageIds() {
-        Replication passive = follow(0);
+        VhostReplicationState passive = follow(0);
         apply(new ClusterCommand.Define(new DefinitionChange.SetReplication(
-                VHOST, passive.with(Replication.Role.ACTIVE).revised())));
+                VHOST, passive.with(VhostReplicationState.Role.ACTIVE).revised())));
         long before = epoch();
 
         apply(new ClusterCommand.Define(new DefinitionChange.DeleteQueue(QUEUE)));
@@ -104,9 +104,9 @@ class EpochRangesTest {
 
     @Test
     void aStaleLinkChangesNothingAfterAPromotion() {
-        Replication passive = follow(0);
+        VhostReplicationState passive = follow(0);
         apply(new ClusterCommand.Define(new DefinitionChange.SetReplication(
-                VHOST, passive.with(Replication.Role.ACTIVE).revised())));
+                VHOST, passive.with(VhostReplicationState.Role.ACTIVE).revised())));
 
         for (DefinitionChange late : List.of(
                 new DefinitionChange.SetReplication(VHOST, passive.revised()),
@@ -120,7 +120,7 @@ class EpochRangesTest {
 
     @Test
     void aSnapshotKeepsTheReplicationAndListsItNowhere() {
-        Replication passive = follow(0);
+        VhostReplicationState passive = follow(0);
         RecordWriter out = new RecordWriter();
         ImageCodec.write(out, image.definitions());
 

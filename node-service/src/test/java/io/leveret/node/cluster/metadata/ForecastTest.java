@@ -11,14 +11,14 @@ import io.leveret.model.view.SafetyReason;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.InternalState;
 import io.leveret.node.cluster.safety.Connectivity;
+import io.leveret.node.cluster.safety.DepartureForecast;
+import io.leveret.node.cluster.safety.DepartureForecast.Departure;
 import io.leveret.node.cluster.safety.DrainForecast;
-import io.leveret.node.cluster.safety.Forecast;
-import io.leveret.node.cluster.safety.Forecast.Departure;
 import io.leveret.node.cluster.safety.PolicyForecast;
 import io.leveret.node.cluster.safety.QueueCondition;
-import io.leveret.node.cluster.safety.QueueVerdicts;
-import io.leveret.node.cluster.safety.QueueVerdicts.LeaderState;
-import io.leveret.node.cluster.safety.Safety;
+import io.leveret.node.cluster.safety.QueueSafetyClassifier;
+import io.leveret.node.cluster.safety.QueueSafetyClassifier.LeaderState;
+import io.leveret.node.cluster.safety.SafetyAnalysis;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -38,17 +38,17 @@ class ForecastTest {
         VOTERS.forEach(each -> s.up(each.value(), 1));
     }
 
-    private Forecast without(Departure departure, String... nodes) {
-        return new Forecast(
+    private DepartureForecast without(Departure departure, String... nodes) {
+        return new DepartureForecast(
                 s.image, departure, Stream.of(nodes).map(Scenario::n).toList());
     }
 
     private QueueCondition condition() {
-        return new Safety(s.image).of(s.queue("q"));
+        return new SafetyAnalysis(s.image).of(s.queue("q"));
     }
 
     private SafetyReason reason() {
-        return new QueueVerdicts(s.image, Connectivity.COMPLETE, VOTERS, true)
+        return new QueueSafetyClassifier(s.image, Connectivity.COMPLETE, VOTERS, true)
                 .of(condition(), LeaderState.SERVING)
                 .knownReason();
     }
@@ -63,14 +63,14 @@ class ForecastTest {
         assertThat(reason()).isEqualTo(SafetyReason.NOT_SYNCHRONISED);
         s.policy(Map.of("ha-mode", "all", "ha-sync-mode", "automatic"));
         assertThat(reason()).isEqualTo(SafetyReason.SYNCING);
-        assertThat(new QueueVerdicts(s.image, Connectivity.COMPLETE, VOTERS, true)
+        assertThat(new QueueSafetyClassifier(s.image, Connectivity.COMPLETE, VOTERS, true)
                         .of(condition(), LeaderState.NOT_SYNCHRONISING)
                         .knownReason())
                 .as("after cancel_sync_queue")
                 .isEqualTo(SafetyReason.NOT_SYNCHRONISED);
         s.join("q", "b");
         assertThat(reason()).isEqualTo(SafetyReason.MIRRORED);
-        assertThat(new QueueVerdicts(s.image, Connectivity.COMPLETE, VOTERS, false)
+        assertThat(new QueueSafetyClassifier(s.image, Connectivity.COMPLETE, VOTERS, false)
                         .of(condition(), LeaderState.SERVING)
                         .knownReason())
                 .isEqualTo(SafetyReason.NO_MAJORITY);
@@ -144,7 +144,7 @@ class ForecastTest {
         zones("x", "x", "y");
         s.policy(Map.of("ha-mode", "exactly", "ha-params", 3L, "ha-min-in-sync", 2L));
         s.declare("q", true, "a", "b", "c");
-        assertThat(new QueueVerdicts(
+        assertThat(new QueueSafetyClassifier(
                                 s.image, Connectivity.COMPLETE, s.image.nodes().keySet(), true)
                         .of(condition(), LeaderState.SERVING)
                         .knownReason())
@@ -163,9 +163,9 @@ class ForecastTest {
     @Test
     void thePreviewSpreadsNewMirrorsAsTheControllerDoes() {
         List.of("q", "r").forEach(each -> s.declare(each, true, "a"));
-        Safety now = new Safety(s.image);
+        SafetyAnalysis now = new SafetyAnalysis(s.image);
         s.policy(Map.of("ha-mode", "exactly", "ha-params", 2L));
-        Safety next = new Safety(s.image);
+        SafetyAnalysis next = new SafetyAnalysis(s.image);
         assertThat(Stream.of("q", "r")
                         .map(s::queue)
                         .map(each -> PolicyForecast.of(now.of(each), next.of(each), true)

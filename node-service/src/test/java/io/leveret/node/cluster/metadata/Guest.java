@@ -7,7 +7,7 @@ import java.util.List;
 
 /** The administrator {@code guest}, who may do everything. */
 public final class Guest {
-    public static final FirstUser USER = new FirstUser(
+    public static final BootstrapUser USER = new BootstrapUser(
             new UserDefinition(
                     new UserName("guest"),
                     PasswordHash.of("guest", new byte[4]),

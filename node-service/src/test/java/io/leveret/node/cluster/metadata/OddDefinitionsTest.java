@@ -17,29 +17,29 @@ import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.VhostDefinition;
 import io.leveret.node.OddValues;
-import io.leveret.node.bridge.Plans;
-import io.leveret.node.bridge.federation.Federation;
-import io.leveret.node.bridge.migration.Migrations;
-import io.leveret.node.bridge.shovel.Shovels;
+import io.leveret.node.bridge.federation.FederationPlanner;
+import io.leveret.node.bridge.migration.MigrationPlanner;
+import io.leveret.node.bridge.plan.Plans;
+import io.leveret.node.bridge.shovel.ShovelPlanner;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.definitions.Migration;
-import io.leveret.node.broker.definitions.PolicyFaults;
-import io.leveret.node.broker.definitions.PolicyMatchers;
+import io.leveret.node.broker.definitions.PolicyDiagnostics;
+import io.leveret.node.broker.definitions.PolicyMatcherCache;
 import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.vhost.DeadLetterTarget;
 import io.leveret.node.cluster.metadata.CommandCodec.Proposal;
-import io.leveret.node.cluster.placement.DeclarationPlacement;
-import io.leveret.node.cluster.placement.MirrorPlacement;
-import io.leveret.node.cluster.placement.PlacementForecast;
+import io.leveret.node.cluster.placement.DefaultReplicaSelector;
+import io.leveret.node.cluster.placement.PlacementPlanner;
 import io.leveret.node.cluster.placement.PlannedLoads;
+import io.leveret.node.cluster.placement.RebalancePlanner;
 import io.leveret.node.cluster.safety.Connectivity;
 import io.leveret.node.cluster.safety.PolicyForecast;
-import io.leveret.node.cluster.safety.QueueVerdicts;
-import io.leveret.node.cluster.safety.Safety;
+import io.leveret.node.cluster.safety.QueueSafetyClassifier;
+import io.leveret.node.cluster.safety.SafetyAnalysis;
 import io.leveret.node.runtime.Randomness;
 import java.util.List;
 import java.util.Objects;
@@ -62,8 +62,8 @@ class OddDefinitionsTest {
     private static final List<VhostName> VHOSTS =
             List.of(new VhostName("/"), new VhostName("/"), new VhostName("a\0 %"));
 
-    private final PlacementForecast forecast = new PlacementForecast();
-    private final PolicyMatchers policies = new PolicyMatchers();
+    private final RebalancePlanner forecast = new RebalancePlanner();
+    private final PolicyMatcherCache policies = new PolicyMatcherCache();
     private Random random;
     private OddValues odd;
     private ClusterImage image = ClusterImage.EMPTY;
@@ -85,9 +85,9 @@ class OddDefinitionsTest {
         for (int i = 1; i <= COMMANDS; i++) {
             apply(command());
             if (i % 30 == 0) {
-                byte[] snapshot = ImageBytes.encode(other);
-                assertThat(snapshot).as("the images after command %d", i).isEqualTo(ImageBytes.encode(image));
-                other = ImageBytes.decode(snapshot);
+                byte[] snapshot = SnapshotCodec.encode(other);
+                assertThat(snapshot).as("the images after command %d", i).isEqualTo(SnapshotCodec.encode(image));
+                other = SnapshotCodec.decode(snapshot);
                 derive();
             }
         }
@@ -107,7 +107,7 @@ class OddDefinitionsTest {
         try {
             // The floor stays, so that the images keep all outcomes.
             entry = CommandCodec.encodeReadable(
-                    new Proposal(new OpId(NODES.get(0), new UUID(0, 0), 1, index, 0), command));
+                    new Proposal(new ProposalId(NODES.get(0), new UUID(0, 0), 1, index, 0), command));
         } catch (CodecException neverProposed) {
             return;
         }
@@ -130,24 +130,25 @@ class OddDefinitionsTest {
     }
 
     private void derive() {
-        Plans plans = Plans.of(image, List.of(new Shovels(null, null), new Federation(), new Migrations()));
+        Plans plans = Plans.of(
+                image, List.of(new ShovelPlanner(null, null), new FederationPlanner(), new MigrationPlanner()));
         assertThat(plans.failures()).map(Plans.Failure::cause).allMatch(Objects::isNull);
         DefinitionsImage definitions = image.definitions();
-        Safety safety = new Safety(image);
-        QueueVerdicts verdicts =
-                new QueueVerdicts(image, Connectivity.COMPLETE, image.nodes().keySet(), true);
+        SafetyAnalysis safety = new SafetyAnalysis(image);
+        QueueSafetyClassifier verdicts = new QueueSafetyClassifier(
+                image, Connectivity.COMPLETE, image.nodes().keySet(), true);
         for (QueuePlacement each : image.placements().values()) {
             QueueDefinition queue = definitions.queue(each.queue());
             EffectivePolicy policy = policies.forQueue(definitions, queue);
             QueueSettings.of(queue.arguments(), policy.definition());
             DeadLetterTarget.of(queue, policy);
-            MirrorPlacement.next(new PlannedLoads(image), each, policy.mirroring());
-            verdicts.of(safety.of(each), QueueVerdicts.LeaderState.SERVING);
+            PlacementPlanner.next(new PlannedLoads(image), each, policy.mirroring());
+            verdicts.of(safety.of(each), QueueSafetyClassifier.LeaderState.SERVING);
             PolicyForecast.of(safety.of(each), safety.of(each), false);
         }
         forecast.rebalance(image, queue -> 1, true);
         VHOSTS.forEach(
-                vhost -> definitions.policies(vhost).values().forEach(each -> PolicyFaults.of(each, definitions)));
+                vhost -> definitions.policies(vhost).values().forEach(each -> PolicyDiagnostics.of(each, definitions)));
     }
 
     private Randomness chance() {
@@ -180,7 +181,7 @@ class OddDefinitionsTest {
                                 new QueueName(vhost, odd.name()), random.nextInt(4) > 0, false, false, odd.arguments()),
                         null);
                 yield new ClusterCommand.Declare(
-                        declare, new DeclarationPlacement(chance(), "client-local").choose(image, declare, node));
+                        declare, new DefaultReplicaSelector(chance(), "client-local").choose(image, declare, node));
             }
             default -> new ClusterCommand.Define(change(vhost));
         };

@@ -12,7 +12,7 @@ import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.Outcome.RefusalKind;
 import io.leveret.node.cluster.metadata.ClusterCommand.Join;
-import io.leveret.node.cluster.safety.OnlyCopy;
+import io.leveret.node.cluster.safety.AtRiskQueue;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -322,12 +322,12 @@ class QueueRulesTest {
         s.shrink("q", "c");
         s.down("a", 1);
         s.down("c", 1);
-        assertThat(OnlyCopy.of(s.image, n("c")))
+        assertThat(AtRiskQueue.of(s.image, n("c")))
                 .as("while nodes of 0.3.0 would promote, the operator is asked")
-                .containsExactly(new OnlyCopy(q("q"), OnlyCopy.Kind.STALE_PROMOTION));
+                .containsExactly(new AtRiskQueue(q("q"), AtRiskQueue.Kind.STALE_PROMOTION));
 
         s.apply(new ClusterCommand.Define(FeatureFlags.enabling(Feature.DISK_RECOVERY.flag())));
-        assertThat(OnlyCopy.of(s.image, n("c"))).isEmpty();
+        assertThat(AtRiskQueue.of(s.image, n("c"))).isEmpty();
         s.apply(new ClusterCommand.ForgetNode(n("c")));
         assertThat(s.queue("q").leader()).isNull();
         s.apply(new ClusterCommand.ForgetNode(n("a")));

@@ -75,7 +75,7 @@ public final class SharedMetadata {
         private final List<DefinitionsListener> definitionsListeners = new CopyOnWriteArrayList<>();
         private final List<MajorityListener> majorityListeners = new CopyOnWriteArrayList<>();
         private final ExecutorService applying;
-        private final ChangeProposals changes;
+        private final ChangeProposer changes;
         private volatile ClusterImage applied;
         private volatile CompletableFuture<Boolean> lease = CompletableFuture.completedFuture(true);
         private volatile boolean isCutOff;
@@ -100,7 +100,7 @@ public final class SharedMetadata {
                         return thread;
                     },
                     new ThreadPoolExecutor.DiscardPolicy());
-            this.changes = new ChangeProposals(
+            this.changes = new ChangeProposer(
                     this, (newest, declare, asked) -> List.of(home(declare)), (command, author) -> propose(command));
         }
 

@@ -9,9 +9,9 @@ import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.peer.LinkProbe;
-import io.leveret.node.cluster.peer.PeerClass;
 import io.leveret.node.cluster.peer.PeerLink;
-import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.cluster.peer.TrafficClass;
+import io.leveret.node.runtime.HeapBudget;
 import io.leveret.node.runtime.SerialExecutor;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 class BackPressureClusterTest {
     private static final int BODY_BYTES = 1 << 20;
-    private static final long WINDOW_BYTES = HeapShare.REPLICATION_WINDOW.bytes();
+    private static final long WINDOW_BYTES = HeapBudget.REPLICATION_WINDOW.bytes();
     private static final List<String> QUEUES =
             IntStream.range(0, 40).mapToObj(i -> "q" + i).toList();
 
@@ -120,7 +120,8 @@ class BackPressureClusterTest {
                 fanOut("c", message('v'), message('w'), message('x'), message('y'), message('z'));
         PeerLink link = cluster.link("a", "c");
 
-        await().until(() -> LinkProbe.receivedBytes(link) > RemotePublishes.MAX_WAITING_BYTES + 16 * BODY_BYTES);
+        await().until(() ->
+                LinkProbe.receivedBytes(link) > RemotePublishDispatcher.MAX_WAITING_BYTES + 16 * BODY_BYTES);
         await().during(Duration.ofSeconds(1)).until(() -> LinkProbe.waitingBytes(cluster.link("c", "a")) > 0);
 
         cluster.node("b").diskHangs(false);
@@ -223,7 +224,7 @@ class BackPressureClusterTest {
 
         cluster.node("b").freeze();
         cluster.node("a").replicas.pauseBackfill(false);
-        await().until(() -> !link.isWritable(PeerClass.BACKFILL));
+        await().until(() -> !link.isWritable(TrafficClass.BACKFILL));
         TestPublisher bystander = cluster.node("a").publisher("q0", 1);
         bystander.publish(100, "m", true);
         awaitConfirms(List.of(bystander), 100);

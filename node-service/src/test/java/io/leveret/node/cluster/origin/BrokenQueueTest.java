@@ -8,7 +8,7 @@ import io.leveret.model.NodeName;
 import io.leveret.node.broker.queue.Subscriber.CancelReason;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.cluster.replication.LocalReplica;
-import io.leveret.node.cluster.replication.ReplicaFault;
+import io.leveret.node.cluster.replication.ReplicaProblem;
 import io.leveret.node.journal.JournalSettings;
 import io.leveret.testing.ErrorLines;
 import java.nio.file.Path;
@@ -161,7 +161,7 @@ class BrokenQueueTest {
             for (int fault = 1; fault <= 6; fault++) {
                 breakLeader(cluster, "q");
             }
-            ReplicaFault last = cluster.node("a").replicas.faults().get(0);
+            ReplicaProblem last = cluster.node("a").replicas.faults().get(0);
             assertThat(last.isDown()).isTrue();
             assertThat(last.reason()).endsWith("It has failed 6 times. Restart the node to recover it");
             publisher.publish(10, "n", true);

@@ -33,12 +33,12 @@ import io.leveret.node.cluster.replication.ReplicationSettings;
 import io.leveret.node.journal.HangingFiles;
 import io.leveret.node.journal.Journal;
 import io.leveret.node.journal.JournalSettings;
-import io.leveret.node.runtime.DiskDeadline;
+import io.leveret.node.runtime.DiskStallDetector;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SerialExecutor;
 import io.leveret.node.runtime.SystemClock;
-import io.leveret.node.setaside.SetAside;
+import io.leveret.node.setaside.SetAsideStore;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -114,7 +114,7 @@ final class ClusterFixture implements AutoCloseable {
         private HangingFiles.@Nullable Disk disk;
 
         @Nullable
-        DiskDeadline deadline;
+        DiskStallDetector deadline;
 
         private @Nullable NettyPeerTransport transport;
         private SharedMetadata.@Nullable Node store;
@@ -144,7 +144,7 @@ final class ClusterFixture implements AutoCloseable {
 
         /** Completes a start after {@link #open}: the node is announced to the others. */
         CompletableFuture<Void> serve() throws IOException {
-            replicas.sortOut(StoredMetadata.NONE, false, new SetAside(folder, new SystemClock()));
+            replicas.sortOut(StoredMetadata.NONE, false, new SetAsideStore(folder, new SystemClock()));
             port = transport.start();
             introduce();
             return replicas.start().toCompletableFuture();
@@ -163,7 +163,7 @@ final class ClusterFixture implements AutoCloseable {
                 faults.add(name + ": " + what + ": " + cause);
             });
             SystemClock clock = new SystemClock();
-            deadline = new DiskDeadline(Duration.ofSeconds(1), clock);
+            deadline = new DiskStallDetector(Duration.ofSeconds(1), clock);
             disk = HangingFiles.open(
                     folder.resolve(name.value()),
                     journalSettings,

@@ -62,7 +62,7 @@ class RemoteFrameTest {
         frame.put(head).put(message.header()).put(message.body()).flip();
         ByteBuffer in = rest(frame, RemoteFrame.DELIVER, 9);
         assertThat(in.getLong()).isEqualTo(4);
-        RemoteFrame.Carried carried = RemoteFrame.message(in);
+        RemoteFrame.DecodedMessage carried = RemoteFrame.message(in);
         assertThat(carried.isFlagged()).isTrue();
         assertThat(carried.message()).usingRecursiveComparison().isEqualTo(message);
     }
@@ -74,7 +74,7 @@ class RemoteFrameTest {
         ByteBuffer in = rest(RemoteFrame.subscribe(3, 11, 12, options, true), RemoteFrame.SUBSCRIBE, 3);
         assertThat(in.getLong()).isEqualTo(11);
         assertThat(in.getLong()).isEqualTo(12);
-        RemoteFrame.Asked asked = RemoteFrame.asked(in);
+        RemoteFrame.SubscribeRequest asked = RemoteFrame.asked(in);
         assertThat(asked.options())
                 .isEqualTo(new SubscriptionOptions("conn.1", "tag", true, false, 30, true, Map.of("x-priority", 5)));
         assertThat(asked.wantsIds()).isTrue();
@@ -84,7 +84,7 @@ class RemoteFrameTest {
     @Test
     void answersAreDecodedAsTheyWereEncoded() {
         QueueCounts counts = new QueueCounts(5, 6, 7);
-        assertThat(new QueueQuestion.Counts().read(new QueueQuestion.Counts().write(counts)))
+        assertThat(new LeaderQuery.Counts().read(new LeaderQuery.Counts().write(counts)))
                 .isEqualTo(counts);
         QueueStatistics statistics = new QueueStatistics(
                 1,
@@ -107,7 +107,7 @@ class RemoteFrameTest {
                 18L,
                 true,
                 List.of(new QueueStatistics.ConsumerStatistics("id", "tag", true, false, 9, true)));
-        assertThat(new QueueQuestion.Statistics().read(new QueueQuestion.Statistics().write(statistics)))
+        assertThat(new LeaderQuery.Statistics().read(new LeaderQuery.Statistics().write(statistics)))
                 .isEqualTo(statistics);
     }
 

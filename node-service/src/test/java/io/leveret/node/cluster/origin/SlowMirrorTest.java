@@ -8,7 +8,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.cluster.replication.LocalReplicas;
-import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.HeapBudget;
 import io.leveret.node.runtime.SerialExecutor;
 import java.nio.file.Path;
 import java.util.List;
@@ -58,7 +58,7 @@ class SlowMirrorTest {
             toOther.publish(1000, "o", true);
             await().until(() -> toOther.confirmed.size() == 1000 && consumer.deliveries.size() == 10);
             assertThat(toSlow.confirmed).isEmpty();
-            assertThat(cluster.held("a", slow) * LARGE).isLessThan(HeapShare.REPLICATION_WINDOW.bytes());
+            assertThat(cluster.held("a", slow) * LARGE).isLessThan(HeapBudget.REPLICATION_WINDOW.bytes());
             LocalReplicas leaders = cluster.node("a").replicas;
             QueueName name = cluster.placement(slow).queue();
             await().until(

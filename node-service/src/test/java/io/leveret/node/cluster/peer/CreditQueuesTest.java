@@ -12,7 +12,7 @@ class CreditQueuesTest {
 
     private boolean isOverAfter(int count, int bytes) {
         for (int i = 0; i < count; i++) {
-            queues.add(new Segment(PeerClass.LIVE, Unpooled.EMPTY_BUFFER, bytes, null));
+            queues.add(new Segment(TrafficClass.LIVE, Unpooled.EMPTY_BUFFER, bytes, null));
         }
         return queues.isOver(BOUND);
     }

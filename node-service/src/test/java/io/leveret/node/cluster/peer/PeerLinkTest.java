@@ -102,7 +102,7 @@ class PeerLinkTest {
             return await().until(() -> transport.link(peer), link -> link != null && !events.isEmpty());
         }
 
-        void send(NodeName peer, PeerClass trafficClass, PeerServiceId service, byte[]... payloads) {
+        void send(NodeName peer, TrafficClass trafficClass, PeerServiceId service, byte[]... payloads) {
             PeerLink link = link(peer);
             SerialExecutor caller = loops.next();
             caller.execute(() -> {
@@ -141,8 +141,8 @@ class PeerLinkTest {
             payloads[i] = bytes("frame " + i + "x".repeat(i % 300));
             expected.add("LIVE " + new String(payloads[i], UTF_8));
         }
-        pair[0].send(B, PeerClass.LIVE, SERVICE, payloads);
-        pair[1].send(A, PeerClass.LIVE, SERVICE, payloads);
+        pair[0].send(B, TrafficClass.LIVE, SERVICE, payloads);
+        pair[1].send(A, TrafficClass.LIVE, SERVICE, payloads);
         await().untilAsserted(() -> assertThat(pair[1].frames).containsExactlyElementsOf(expected));
         await().untilAsserted(() -> assertThat(pair[0].frames).containsExactlyElementsOf(expected));
         assertThat(pair[0].link(B).peerBoot()).isEqualTo(3);
@@ -163,14 +163,14 @@ class PeerLinkTest {
                         .probe(InetSocketAddress.createUnresolved("nobody.invalid", 1))
                         .toCompletableFuture()
                         .get(60, TimeUnit.SECONDS))
-                .isEqualTo(new PeerProbe.Unreachable("cannot resolve host nobody.invalid"));
+                .isEqualTo(new PeerProbeResult.Unreachable("cannot resolve host nobody.invalid"));
     }
 
     @Test
     void largeFramesArriveComplete() {
         End[] pair = pair();
         byte[] large = bytes("y".repeat(5_000_000));
-        pair[0].send(B, PeerClass.BACKFILL, SERVICE, large, bytes("end"));
+        pair[0].send(B, TrafficClass.BACKFILL, SERVICE, large, bytes("end"));
         await().untilAsserted(() -> assertThat(pair[1].frames).hasSize(2));
         assertThat(pair[1].frames.remove()).hasSize("BACKFILL ".length() + large.length);
         assertThat(pair[1].frames.remove()).isEqualTo("BACKFILL end");
@@ -186,25 +186,25 @@ class PeerLinkTest {
         assertThat(a.transport.link(B)).isNull();
         assertThat(b.transport.link(A)).isNull();
 
-        assertThat(probe(b, a)).isEqualTo(new PeerProbe.Refused("a", PeerRefusal.WRONG_SECRET));
+        assertThat(probe(b, a)).isEqualTo(new PeerProbeResult.Refused("a", PeerRefusal.WRONG_SECRET));
     }
 
     /** Repeats the probe while the peer is unreachable, because a slow machine may exceed the time for a handshake. */
-    private static PeerProbe probe(End from, End to) {
+    private static PeerProbeResult probe(End from, End to) {
         InetSocketAddress address = new InetSocketAddress("127.0.0.1", to.port);
         return await().until(
                         () -> from.transport
                                 .probe(address)
                                 .toCompletableFuture()
                                 .get(30, TimeUnit.SECONDS),
-                        answer -> !(answer instanceof PeerProbe.Unreachable));
+                        answer -> !(answer instanceof PeerProbeResult.Unreachable));
     }
 
     @Test
     void aProbeIsAnsweredWithoutCreatingALink() {
         End a = new End(A, "secret", 10_000);
         End b = new End(B, "secret", 10_000);
-        assertThat(probe(b, a)).isEqualTo(new PeerProbe.Accepted(A));
+        assertThat(probe(b, a)).isEqualTo(new PeerProbeResult.Accepted(A));
         assertThat(a.events).isEmpty();
     }
 
@@ -224,7 +224,7 @@ class PeerLinkTest {
         AtomicLong unreleased = new AtomicLong();
         b.transport.register(OTHER, new PeerService() {
             @Override
-            public void received(PeerLink link, PeerClass trafficClass, ByteBuffer payload) {
+            public void received(PeerLink link, TrafficClass trafficClass, ByteBuffer payload) {
                 unreleased.addAndGet(payload.remaining());
             }
 
@@ -235,12 +235,12 @@ class PeerLinkTest {
         });
         a.know(B, b);
         byte[][] payloads = new byte[200][50_000];
-        a.send(B, PeerClass.BACKFILL, OTHER, payloads);
+        a.send(B, TrafficClass.BACKFILL, OTHER, payloads);
         PeerLink link = a.link(B);
-        long window = PeerClass.BACKFILL.windowBytes;
+        long window = TrafficClass.BACKFILL.windowBytes;
         await().untilAsserted(() -> assertThat(unreleased.get()).isGreaterThanOrEqualTo(window));
-        assertThat(link.isWritable(PeerClass.BACKFILL)).isFalse();
-        a.send(B, PeerClass.LIVE, SERVICE, bytes("passes"));
+        assertThat(link.isWritable(TrafficClass.BACKFILL)).isFalse();
+        a.send(B, TrafficClass.LIVE, SERVICE, bytes("passes"));
         await().untilAsserted(() -> assertThat(b.frames).contains("LIVE passes"));
         assertThat(unreleased.get()).isLessThan(window + 64 * 1024);
 
@@ -248,11 +248,11 @@ class PeerLinkTest {
         long all = 200 * 50_000L;
         while (released < all) {
             long known = unreleased.get();
-            b.link(A).release(PeerClass.BACKFILL, (int) (known - released));
+            b.link(A).release(TrafficClass.BACKFILL, (int) (known - released));
             released = known;
         }
         assertThat(unreleased.get()).isEqualTo(all);
-        await().until(() -> link.isWritable(PeerClass.BACKFILL));
+        await().until(() -> link.isWritable(TrafficClass.BACKFILL));
     }
 
     @Test
@@ -261,7 +261,7 @@ class PeerLinkTest {
         End b = new End(B, "secret", 10_000);
         b.transport.register(OTHER, new PeerService() {
             @Override
-            public void received(PeerLink link, PeerClass trafficClass, ByteBuffer payload) {}
+            public void received(PeerLink link, TrafficClass trafficClass, ByteBuffer payload) {}
 
             @Override
             public boolean releasesItself() {
@@ -270,8 +270,8 @@ class PeerLinkTest {
         });
         a.know(B, b);
         PeerLink link = a.link(B);
-        int frames = (PeerClass.BACKFILL.windowBytes + (2 << 20)) / 50_000;
-        a.send(B, PeerClass.BACKFILL, OTHER, new byte[frames][50_000]);
+        int frames = (TrafficClass.BACKFILL.windowBytes + (2 << 20)) / 50_000;
+        a.send(B, TrafficClass.BACKFILL, OTHER, new byte[frames][50_000]);
         await().until(() -> !link.isOpen());
         await().untilAsserted(() -> assertThat(a.events).containsSubsequence("up b", "down b", "up b"));
     }
@@ -289,15 +289,15 @@ class PeerLinkTest {
                         () -> {
                             for (int i = 0; i < 400; i++) {
                                 link.outbox(link.executor())
-                                        .send(PeerClass.BACKFILL, OTHER, ByteBuffer.allocate(50_000));
+                                        .send(TrafficClass.BACKFILL, OTHER, ByteBuffer.allocate(50_000));
                             }
-                            return link.isWritable(PeerClass.BACKFILL);
+                            return link.isWritable(TrafficClass.BACKFILL);
                         },
                         link.executor())
                 .join();
 
         assertThat(isWritable).isFalse();
-        await().until(() -> frames.get() == 400 && link.isWritable(PeerClass.BACKFILL));
+        await().until(() -> frames.get() == 400 && link.isWritable(TrafficClass.BACKFILL));
         assertThat(a.events).containsExactly("up b");
     }
 
@@ -316,11 +316,11 @@ class PeerLinkTest {
         Queue<Boolean> matches = new ConcurrentLinkedQueue<>();
         b.transport.register(OTHER, new PeerService() {
             @Override
-            public void received(PeerLink link, PeerClass trafficClass, ByteBuffer payload) {}
+            public void received(PeerLink link, TrafficClass trafficClass, ByteBuffer payload) {}
 
             @Override
             public void onSharedFrame(
-                    PeerLink link, PeerClass trafficClass, ByteBuffer payload, byte[] body, int creditBytes) {
+                    PeerLink link, TrafficClass trafficClass, ByteBuffer payload, byte[] body, int creditBytes) {
                 matches.add(Arrays.equals(body, bodies[payload.get()]));
             }
         });
@@ -329,7 +329,7 @@ class PeerLinkTest {
 
         for (int i = 1; i <= 400; i++) {
             byte index = (byte) random.nextInt(bodies.length);
-            PeerClass trafficClass = random.nextBoolean() ? PeerClass.LIVE : PeerClass.CLIENT;
+            TrafficClass trafficClass = random.nextBoolean() ? TrafficClass.LIVE : TrafficClass.CLIENT;
             SerialExecutor caller = a.loops.next();
             caller.execute(() -> {
                 link.outbox(caller).sendShared(trafficClass, OTHER, bodies[index], ByteBuffer.wrap(new byte[] {index}));
@@ -342,7 +342,7 @@ class PeerLinkTest {
             }
         }
 
-        await().until(() -> matches.size() == 400 && link.isWritable(PeerClass.LIVE));
+        await().until(() -> matches.size() == 400 && link.isWritable(TrafficClass.LIVE));
         assertThat(matches).as("seed %d", seed).containsOnly(true);
         assertThat(link.isOpen()).isTrue();
     }
@@ -354,7 +354,7 @@ class PeerLinkTest {
         List<Integer> held = new CopyOnWriteArrayList<>();
         b.transport.register(OTHER, new PeerService() {
             @Override
-            public void received(PeerLink link, PeerClass trafficClass, ByteBuffer payload) {
+            public void received(PeerLink link, TrafficClass trafficClass, ByteBuffer payload) {
                 held.add(payload.remaining());
             }
 
@@ -364,10 +364,10 @@ class PeerLinkTest {
             }
         });
         a.know(B, b);
-        int window = PeerClass.BACKFILL.windowBytes;
-        a.send(B, PeerClass.BACKFILL, OTHER, new byte[window], new byte[3 << 20]);
+        int window = TrafficClass.BACKFILL.windowBytes;
+        a.send(B, TrafficClass.BACKFILL, OTHER, new byte[window], new byte[3 << 20]);
         await().until(() -> held.size() == 1);
-        b.link(A).release(PeerClass.BACKFILL, window);
+        b.link(A).release(TrafficClass.BACKFILL, window);
         await().untilAsserted(() -> assertThat(held).containsExactly(window, 3 << 20));
         assertThat(a.events).containsExactly("up b");
     }
@@ -381,7 +381,7 @@ class PeerLinkTest {
         await().untilAsserted(() -> assertThat(pair[0].events).containsExactly("up b", "down b", "up b"));
         assertThat(pair[1].link(A).number()).isNotEqualTo(first.number());
         assertThat(first.isOpen()).isFalse();
-        pair[1].send(A, PeerClass.CLIENT, SERVICE, bytes("again"));
+        pair[1].send(A, TrafficClass.CLIENT, SERVICE, bytes("again"));
         await().untilAsserted(() -> assertThat(pair[0].frames).contains("CLIENT again"));
     }
 
@@ -405,7 +405,7 @@ class PeerLinkTest {
                 PeerLink link = links[side];
                 SerialExecutor caller = pair[side].loops.all().get(0);
                 caller.execute(() -> payloads.forEach(
-                        each -> link.outbox(caller).send(PeerClass.CLIENT, SERVICE, ByteBuffer.wrap(each))));
+                        each -> link.outbox(caller).send(TrafficClass.CLIENT, SERVICE, ByteBuffer.wrap(each))));
             }
             int arrived = random.nextInt(expected.size() + 1);
             await().until(() -> pair[0].frames.size() >= arrived);
@@ -438,7 +438,7 @@ class PeerLinkTest {
         });
         await().untilAsserted(() -> assertThat(pair[0].events).containsSubsequence("up b", "down b", "up b"));
         await().untilAsserted(() -> assertThat(pair[1].events).containsSubsequence("up a", "down a", "up a"));
-        pair[1].send(A, PeerClass.CLIENT, SERVICE, bytes("again"));
+        pair[1].send(A, TrafficClass.CLIENT, SERVICE, bytes("again"));
         await().untilAsserted(() -> assertThat(pair[0].frames).contains("CLIENT again"));
     }
 
@@ -515,23 +515,23 @@ class PeerLinkTest {
                 default -> CompletableFuture.completedFuture(ByteBuffer.wrap(bytes(asker + " said " + text)));
             };
         });
-        assertThat(ask(asking, "early", 1_000)).isInstanceOf(PeerAnswer.NotSent.class);
+        assertThat(ask(asking, "early", 1_000)).isInstanceOf(PeerResponse.NotSent.class);
         a.know(B, b);
         a.link(B);
         assertThat(ask(asking, "hello", 30_000))
                 .isInstanceOfSatisfying(
-                        PeerAnswer.Answered.class,
+                        PeerResponse.Success.class,
                         answer -> assertThat(UTF_8.decode(answer.payload()).toString())
                                 .isEqualTo("a said hello"));
-        assertThat(ask(asking, "refuse", 30_000)).isEqualTo(new PeerAnswer.Refused("no"));
-        assertThat(ask(asking, "ignore", 50)).isEqualTo(new PeerAnswer.Unknown("request to b timed out after 50 ms"));
+        assertThat(ask(asking, "refuse", 30_000)).isEqualTo(new PeerResponse.Refused("no"));
+        assertThat(ask(asking, "ignore", 50)).isEqualTo(new PeerResponse.Unknown("request to b timed out after 50 ms"));
         var unanswered = asking.ask(B, ByteBuffer.wrap(bytes("ignore")), TimeUnit.SECONDS.toNanos(60));
         PeerLink link = a.link(B);
         link.close("test");
-        assertThat(unanswered.toCompletableFuture().get(30, TimeUnit.SECONDS)).isInstanceOf(PeerAnswer.Unknown.class);
+        assertThat(unanswered.toCompletableFuture().get(30, TimeUnit.SECONDS)).isInstanceOf(PeerResponse.Unknown.class);
     }
 
-    private static PeerAnswer ask(PeerRequests asking, String question, long millis) throws Exception {
+    private static PeerResponse ask(PeerRequests asking, String question, long millis) throws Exception {
         return asking.ask(B, ByteBuffer.wrap(bytes(question)), TimeUnit.MILLISECONDS.toNanos(millis))
                 .toCompletableFuture()
                 .get(40, TimeUnit.SECONDS);

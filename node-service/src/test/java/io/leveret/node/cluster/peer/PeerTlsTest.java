@@ -124,7 +124,7 @@ class PeerTlsTest {
     private static void send(End from, PeerLink link, String text) {
         SerialExecutor caller = from.loops.next();
         caller.execute(
-                () -> link.outbox(caller).send(PeerClass.CLIENT, SERVICE, ByteBuffer.wrap(text.getBytes(UTF_8))));
+                () -> link.outbox(caller).send(TrafficClass.CLIENT, SERVICE, ByteBuffer.wrap(text.getBytes(UTF_8))));
     }
 
     @Test
@@ -136,14 +136,14 @@ class PeerTlsTest {
         End elsewhere = end(new NodeName("d"), tls(node(authority, InetAddress.getByName("10.9.8.7"))));
         End good = end(new NodeName("e"), tls(node(authority, here)));
         // On a busy machine the first handshake may time out.
-        await().until(() -> probe(a, good), PeerProbe.Accepted.class::isInstance);
-        assertThat(probe(a, plain)).isInstanceOf(PeerProbe.Unreachable.class);
-        assertThat(probe(a, stranger)).isInstanceOf(PeerProbe.Unreachable.class);
-        assertThat(probe(a, elsewhere)).isInstanceOf(PeerProbe.Unreachable.class);
-        assertThat(probe(plain, good)).isInstanceOf(PeerProbe.Unreachable.class);
+        await().until(() -> probe(a, good), PeerProbeResult.Accepted.class::isInstance);
+        assertThat(probe(a, plain)).isInstanceOf(PeerProbeResult.Unreachable.class);
+        assertThat(probe(a, stranger)).isInstanceOf(PeerProbeResult.Unreachable.class);
+        assertThat(probe(a, elsewhere)).isInstanceOf(PeerProbeResult.Unreachable.class);
+        assertThat(probe(plain, good)).isInstanceOf(PeerProbeResult.Unreachable.class);
     }
 
-    private static PeerProbe probe(End from, End to) throws Exception {
+    private static PeerProbeResult probe(End from, End to) throws Exception {
         return from.transport
                 .probe(new InetSocketAddress("127.0.0.1", to.port))
                 .toCompletableFuture()

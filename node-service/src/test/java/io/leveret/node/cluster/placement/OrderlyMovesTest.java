@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class OrderlyMovesTest {
-    private static final long PATIENCE_MILLIS = PlannedMoves.PATIENCE_NANOS / 1_000_000;
+    private static final long PATIENCE_MILLIS = LeaderMover.PATIENCE_NANOS / 1_000_000;
 
     private final Scene scene = new Scene("ABC");
     private final InMemoryStore store = new InMemoryStore(scene);
@@ -37,7 +37,7 @@ class OrderlyMovesTest {
     void aLeaderThatDoesNotPrepareItsMoveInTimeIsMovedAnyway() {
         Move.Step willing = step("willing");
         Move.Step deaf = step("deaf");
-        var done = new PlannedMoves(store, loop, loop, asked::add)
+        var done = new LeaderMover(store, loop, loop, asked::add)
                 .move(List.of(willing, deaf))
                 .toCompletableFuture();
         assertThat(asked).containsExactly(willing, deaf);
@@ -54,7 +54,7 @@ class OrderlyMovesTest {
     @Test
     void nothingMoreIsProposedWhenAllLeadersHaveMoved() {
         Move.Step step = step("q");
-        var done = new PlannedMoves(store, loop, loop, each -> store.propose(new Move(List.of(each))))
+        var done = new LeaderMover(store, loop, loop, each -> store.propose(new Move(List.of(each))))
                 .move(List.of(step))
                 .toCompletableFuture();
         pass(100);

@@ -446,7 +446,7 @@ class PlacementControllerTest {
         for (int i = 0; i < 9; i++) {
             scene.declare("a" + i, "ABC");
         }
-        PlacementForecast forecast = new PlacementForecast();
+        RebalancePlanner forecast = new RebalancePlanner();
         assertThat(forecast.rebalance(scene.image, queue -> 1, false).leaders())
                 .containsExactly(
                         new QueueMoves(n("A").value(), n("B").value(), 3),

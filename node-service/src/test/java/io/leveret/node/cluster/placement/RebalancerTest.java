@@ -49,7 +49,7 @@ class RebalancerTest {
                     PlacementSettings.standard(Duration.ofSeconds(10)),
                     step -> store.propose(new ClusterCommand.Move(List.of(step))));
             controller.start();
-            PlacementSync.start(store, loop, synchronising::add);
+            PlacementSyncTrigger.start(store, loop, synchronising::add);
             store.addListener((MetadataListener) (delta, image) -> delta.placements()
                     .forEach(change -> {
                         boolean isRemoval = change.before() != null
@@ -102,30 +102,30 @@ class RebalancerTest {
             }
         }
 
-        /** Only the local node has a {@link PlacementSync} here. */
+        /** Only the local node has a {@link PlacementSyncTrigger} here. */
         private boolean isAskedToSync(QueuePlacement queue) {
             return queue.isLedBy(store.localNode())
                     ? synchronising.remove(queue.queue())
-                    : MirrorPlacement.needsSync(
+                    : PlacementPlanner.needsSync(
                             new PlannedLoads(scene.image),
                             queue,
                             scene.mirroring(queue.queue().value()));
         }
 
-        Rebalancing begin() {
-            CompletableFuture<Rebalancing> begun =
+        RebalanceTracker begin() {
+            CompletableFuture<RebalanceTracker> begun =
                     controller.rebalance(queue -> 1, true).toCompletableFuture();
             pass(1);
             return begun.getNow(null);
         }
 
-        RebalanceProgress after(int seconds, Rebalancing run) {
+        RebalanceProgress after(int seconds, RebalanceTracker run) {
             pass(seconds);
             return run.progress(() -> scene.image);
         }
 
         RebalancePlan plan() {
-            return new PlacementForecast().rebalance(scene.image, queue -> 1, true);
+            return new RebalancePlanner().rebalance(scene.image, queue -> 1, true);
         }
 
         List<Integer> replicas() {
@@ -152,16 +152,16 @@ class RebalancerTest {
     private final Cluster three = new Cluster("ABC", 2);
 
     /** Begins moves from A and B to C, which do not finish. */
-    private Rebalancing stalled() {
+    private RebalanceTracker stalled() {
         three.declare(6, "AB");
         three.isCopying = false;
-        Rebalancing run = three.begin();
+        RebalanceTracker run = three.begin();
         assertThat(three.after(5, run).ended()).isFalse();
         assertThat(three.replicas()).containsExactly(6, 6, 4);
         return run;
     }
 
-    private void assertUndone(Rebalancing run) {
+    private void assertUndone(RebalanceTracker run) {
         RebalanceProgress progress = three.after(5, run);
         assertThat(progress.ended()).isTrue();
         assertThat(progress.replicasMoved()).isZero();
@@ -172,7 +172,7 @@ class RebalancerTest {
     @Test
     void anEmptyNodeGetsItsShareSomeQueuesAtATime() {
         three.declare(90, "AB");
-        Rebalancing run = three.begin();
+        RebalanceTracker run = three.begin();
         assertThat(three.scene.image.tasks()).hasSizeLessThanOrEqualTo(Rebalancer.MOVES_MAX);
         assertThat(three.after(10, run)).isEqualTo(new RebalanceProgress(60, 60, true, 60, 60, List.of()));
         assertThat(three.replicas()).containsExactly(60, 60, 60);
@@ -181,7 +181,7 @@ class RebalancerTest {
 
     @Test
     void aMoveIsUndoneWhenItsTargetFails() {
-        Rebalancing run = stalled();
+        RebalanceTracker run = stalled();
         three.scene.down("C");
         three.store.changed();
         assertUndone(run);
@@ -189,7 +189,7 @@ class RebalancerTest {
 
     @Test
     void aCancelledRebalanceLeavesNoReplicaBehind() {
-        Rebalancing run = stalled();
+        RebalanceTracker run = stalled();
         CompletableFuture<Integer> cancelled =
                 three.controller.cancelRebalance().toCompletableFuture();
         assertUndone(run);
@@ -232,7 +232,7 @@ class RebalancerTest {
     @Test
     void aSecondRebalanceCompletesTheMovesOfTheFirst() {
         stalled();
-        Rebalancing second = three.begin();
+        RebalanceTracker second = three.begin();
         three.isCopying = true;
         assertThat(three.after(5, second).replicasMoved()).isEqualTo(4);
         assertThat(three.replicas()).containsExactly(4, 4, 4);
@@ -256,7 +256,7 @@ class RebalancerTest {
         Scene old = new Scene("ABC");
         old.policy(Scene.exactly(2));
         List.of("p", "q", "r").forEach(each -> old.declare(each, "AB"));
-        RebalancePlan plan = new PlacementForecast().rebalance(old.image, queue -> 1, true);
+        RebalancePlan plan = new RebalancePlanner().rebalance(old.image, queue -> 1, true);
         assertThat(plan.replicas()).isEmpty();
         assertThat(plan.leaders()).containsExactly(new QueueMoves("A", "B", 1));
         assertThat(plan.notes()).singleElement().asString().contains("replica_placement");

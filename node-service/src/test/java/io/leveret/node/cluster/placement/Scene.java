@@ -12,7 +12,7 @@ import io.leveret.model.definition.VhostDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.InternalState;
 import io.leveret.node.broker.definitions.Outcome;
-import io.leveret.node.broker.definitions.PolicyMatchers;
+import io.leveret.node.broker.definitions.PolicyMatcherCache;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
@@ -37,7 +37,7 @@ final class Scene {
     /** The changes of the newest entry. */
     ClusterDelta delta = ClusterDelta.NONE;
 
-    private final PolicyMatchers matchers = new PolicyMatchers();
+    private final PolicyMatcherCache matchers = new PolicyMatcherCache();
     private long index;
 
     /** Creates a cluster of these nodes, which are all up. */
@@ -173,11 +173,11 @@ final class Scene {
 
     @Nullable
     PlacementStep next(String name) {
-        return MirrorPlacement.next(new PlannedLoads(image), queue(name), mirroring(name));
+        return PlacementPlanner.next(new PlannedLoads(image), queue(name), mirroring(name));
     }
 
     String target(String name) {
-        return letters(MirrorPlacement.target(new PlannedLoads(image), queue(name), mirroring(name)));
+        return letters(PlacementPlanner.target(new PlannedLoads(image), queue(name), mirroring(name)));
     }
 
     Outcome take(String name, PlacementStep step) {

@@ -15,12 +15,12 @@ import io.leveret.model.NodeName;
 import io.leveret.node.cluster.discovery.Roster;
 import io.leveret.node.cluster.metadata.MajorityReport;
 import io.leveret.node.cluster.metadata.NodeIdentity;
-import io.leveret.node.cluster.raft.MemberState.Entry;
+import io.leveret.node.cluster.raft.MemberState.JoinState;
 import io.leveret.node.cluster.raft.MemberState.Stage;
 import io.leveret.node.cluster.raft.MetadataSettings.Voter;
-import io.leveret.node.lifecycle.DataFolder;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
+import io.leveret.node.server.lifecycle.DataDirectory;
 import io.leveret.testing.ErrorLines;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,7 +64,7 @@ class MemberCrashTest {
     }
 
     private static MetadataSettings settings(Path data) {
-        return MetadataSettings.of(SELF, VOTERS, "b", MetadataFolder.in(data), "test", Duration.ZERO);
+        return MetadataSettings.of(SELF, VOTERS, "b", MetadataDirectory.in(data), "test", Duration.ZERO);
     }
 
     private static MemberState state(Path data) throws IOException {
@@ -81,13 +81,13 @@ class MemberCrashTest {
     }
 
     /** As {@link GroupFormation} and Ratis do it. @param name tells this log from others */
-    private static void beginLog(Path data, Entry how, String name) throws IOException {
+    private static void beginLog(Path data, JoinState how, String name) throws IOException {
         MemberFiles.in(data).note(how);
         Path group = Files.createDirectory(group(data));
         Files.writeString(group.resolve("name"), name);
         Files.createDirectory(group.resolve("current"));
         RaftConfigurationProto.Builder voters = RaftConfigurationProto.newBuilder();
-        VOTERS.forEach(each -> voters.addPeers(RaftLink.peer(each).getRaftPeerProto()));
+        VOTERS.forEach(each -> voters.addPeers(LocalRaftServer.peer(each).getRaftPeerProto()));
         Files.write(
                 StoredLog.configuration(group),
                 LogEntryProto.newBuilder().setConfigurationEntry(voters).build().toByteArray());
@@ -103,15 +103,15 @@ class MemberCrashTest {
 
     private void becomeMember() throws IOException {
         MemberFiles.in(data).enter(CLUSTER, false);
-        beginLog(data, Entry.WITH_VOTERS, "own");
+        beginLog(data, JoinState.WITH_VOTERS, "own");
         Files.writeString(Files.createDirectory(data.resolve("journal")).resolve("log-1"), "messages");
     }
 
     /** What a start does to the files before it opens Raft. */
     private static void start(Path data) throws IOException {
-        new DataFolder(data, null).finishReset(new SecureRandomness(), new SystemClock());
+        new DataDirectory(data, null).finishReset(new SecureRandomness(), new SystemClock());
         ForceBoot.finish(settings(data));
-        MetadataFolder.refuseForeign(settings(data));
+        MetadataDirectory.refuseForeign(settings(data));
     }
 
     /** Returns the folders after the next start, which is killed at each of its steps, too, and then repeated. */
@@ -137,7 +137,7 @@ class MemberCrashTest {
         for (Path each : crash(
                 folder -> {
                     MemberFiles.in(folder).enter(CLUSTER, false);
-                    beginLog(folder, Entry.WITH_VOTERS, "own");
+                    beginLog(folder, JoinState.WITH_VOTERS, "own");
                 },
                 NEW,
                 VOTER)) {
@@ -152,8 +152,8 @@ class MemberCrashTest {
         for (Path each : crash(
                 folder -> {
                     MemberFiles.in(folder).enter(CLUSTER, true);
-                    beginLog(folder, Entry.EMPTY, "own");
-                    MemberFiles.in(folder).note(Entry.JOINED);
+                    beginLog(folder, JoinState.EMPTY, "own");
+                    MemberFiles.in(folder).note(JoinState.JOINED);
                 },
                 NEW,
                 JOINING,
@@ -202,7 +202,7 @@ class MemberCrashTest {
     @Test
     void aRejectedClaimIsNeverAcceptedAgain() throws IOException {
         MemberFiles.in(data).enter(ALONE, false);
-        beginLog(data, Entry.WITH_VOTERS, "own");
+        beginLog(data, JoinState.WITH_VOTERS, "own");
         assertThat(MemberFiles.in(data).addClaim(ALONE, CLUSTER, GONE)).isTrue();
         for (Path each : crash(folder -> MemberFiles.in(folder).rejectClaim(ALONE), VOTER)) {
             MemberFiles files = MemberFiles.in(each);
@@ -216,14 +216,14 @@ class MemberCrashTest {
         becomeMember();
         CrashPoints.Change catchUp = folder -> {
             MemberFiles.in(folder).giveUpLog(group(folder));
-            beginLog(folder, Entry.EMPTY, "new");
-            MemberFiles.in(folder).note(Entry.JOINED);
+            beginLog(folder, JoinState.EMPTY, "new");
+            MemberFiles.in(folder).note(JoinState.JOINED);
             MemberFiles.in(folder).caughtUp();
         };
         for (Path each : crash(catchUp, VOTER, RETURNING, LEARNER, VOTER)) {
             MemberState state = state(each);
             if (nameOfLog(each).equals("new")) {
-                assertThat(state.entry()).isEqualTo(Entry.JOINED);
+                assertThat(state.entry()).isEqualTo(JoinState.JOINED);
             }
             assertThat(state.isReturning() || state.equals(state(data))).isTrue();
         }
@@ -248,7 +248,7 @@ class MemberCrashTest {
     void aLearnerThatIsLeftBehindAgainKeepsItsFirstLogAndGainsNoVote() throws IOException {
         becomeMember();
         ForceBoot.returnTo(survivor(1), settings(data), Map.of());
-        beginLog(data, Entry.EMPTY, "partial");
+        beginLog(data, JoinState.EMPTY, "partial");
         for (Path each :
                 crash(folder -> ForceBoot.returnTo(survivor(2), settings(folder), Map.of()), LEARNER, RETURNING)) {
             assertThat(nameOfLog(each)).isEqualTo("own");
@@ -269,7 +269,7 @@ class MemberCrashTest {
         ForceBoot.returnTo(survivor(1), settings(data), Map.of());
         CrashPoints.Change force = folder -> ForceBoot.prepare(settings(folder), Set.of(GONE));
         assertForcedOrUnchanged(crash(force, RETURNING, FORCING, VOTER));
-        beginLog(data, Entry.EMPTY, "partial");
+        beginLog(data, JoinState.EMPTY, "partial");
         assertForcedOrUnchanged(crash(force, LEARNER, FORCING, LEARNER));
     }
 
@@ -315,8 +315,8 @@ class MemberCrashTest {
         ErrorLines.expect("the metadata of this node is corrupt");
         crash(
                 folder -> {
-                    DamagedMetadata.setAside(settings(folder), 1);
-                    beginLog(folder, Entry.EMPTY, "new");
+                    MetadataCorruptionCheck.setAside(settings(folder), 1);
+                    beginLog(folder, JoinState.EMPTY, "new");
                 },
                 VOTER,
                 LOST,
@@ -327,11 +327,11 @@ class MemberCrashTest {
     @Test
     void aRenamedNodeAsksForItsVote() throws IOException {
         becomeMember();
-        MemberFiles.NewName order = new MemberFiles.NewName(new NodeName("z"), SELF);
+        MemberFiles.RenameRequest order = new MemberFiles.RenameRequest(new NodeName("z"), SELF);
         for (Path each : crash(
                 folder -> {
                     MemberFiles.in(folder).store(order);
-                    Renaming.prepare(settings(folder));
+                    NodeRenamer.prepare(settings(folder));
                 },
                 VOTER,
                 LEARNER)) {

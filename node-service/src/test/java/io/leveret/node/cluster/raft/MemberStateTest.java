@@ -3,8 +3,8 @@ package io.leveret.node.cluster.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.NodeName;
-import io.leveret.node.cluster.raft.MemberState.Entry;
-import io.leveret.node.cluster.raft.MemberState.Log;
+import io.leveret.node.cluster.raft.MemberState.JoinState;
+import io.leveret.node.cluster.raft.MemberState.LogState;
 import io.leveret.node.cluster.raft.MemberState.Stage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,17 +21,17 @@ import org.junit.jupiter.api.io.TempDir;
 class MemberStateTest {
     private static final NodeName SELF = new NodeName("b");
     private static final List<NodeName> FORGOTTEN = List.of(new NodeName("c"));
-    private static final Map<Entry, String> WORDS = Map.of(
-            Entry.WITH_VOTERS, "with voters",
-            Entry.JOINING, "joining",
-            Entry.EMPTY, "empty",
-            Entry.JOINED, "joined",
-            Entry.LOST, "lost");
+    private static final Map<JoinState, String> WORDS = Map.of(
+            JoinState.WITH_VOTERS, "with voters",
+            JoinState.JOINING, "joining",
+            JoinState.EMPTY, "empty",
+            JoinState.JOINED, "joined",
+            JoinState.LOST, "lost");
 
     private static Stream<MemberState> all() {
         List<MemberState> all = new ArrayList<>();
-        for (Log log : Log.values()) {
-            for (Entry entry : Entry.values()) {
+        for (LogState log : LogState.values()) {
+            for (JoinState entry : JoinState.values()) {
                 for (int bits = 0; bits < 16; bits++) {
                     all.add(new MemberState(
                             (bits & 1) > 0,
@@ -61,7 +61,7 @@ class MemberStateTest {
                     SELF, List.of(new MetadataSettings.Voter(SELF, "b", 1)), "b", folder, "test", Duration.ZERO);
             Files.writeString(folder.resolve("generation"), "2\n");
             Files.writeString(folder.resolve("forced"), each.forced() == null ? "3\nc" : "2\nc");
-            if (each.entry() != Entry.NONE) {
+            if (each.entry() != JoinState.NONE) {
                 Files.writeString(folder.resolve("begun"), WORDS.get(each.entry()));
             }
             if (each.isResetting()) {
@@ -73,11 +73,11 @@ class MemberStateTest {
             if (each.hasFormerLog()) {
                 Files.createDirectories(folder.resolve("left-behind/log/current"));
             }
-            if (each.log() == Log.UNFORMATTED) {
+            if (each.log() == LogState.UNFORMATTED) {
                 Files.createDirectory(settings.group(2));
-            } else if (each.log() != Log.NONE) {
-                Path group = settings.group(
-                        Map.of(Log.OWN, 2, Log.PREVIOUS, 1, Log.FOREIGN, 7).get(each.log()));
+            } else if (each.log() != LogState.NONE) {
+                Path group = settings.group(Map.of(LogState.OWN, 2, LogState.PREVIOUS, 1, LogState.FOREIGN, 7)
+                        .get(each.log()));
                 Files.createFile(
                         Files.createDirectories(group.resolve("current")).resolve("raft-meta.conf"));
             }
@@ -88,8 +88,8 @@ class MemberStateTest {
     @Test
     void exactlyTheOwnLogOfANodeThatHasJoinedVotes() {
         assertThat(in(Stage.VOTER))
-                .containsExactlyElementsOf(all().filter(each -> !each.isResetting() && each.entry() != Entry.EMPTY)
-                        .filter(each -> each.log() == Log.OWN || each.log() == Log.UNFORMATTED)
+                .containsExactlyElementsOf(all().filter(each -> !each.isResetting() && each.entry() != JoinState.EMPTY)
+                        .filter(each -> each.log() == LogState.OWN || each.log() == LogState.UNFORMATTED)
                         .toList());
     }
 
@@ -100,21 +100,22 @@ class MemberStateTest {
                         in(Stage.VOTER).filter(each -> each.forced() == null).toList());
         assertThat(in(Stage.FORCING))
                 .isNotEmpty()
-                .allMatch(each -> each.forced() != null || each.log() == Log.PREVIOUS);
+                .allMatch(each -> each.forced() != null || each.log() == LogState.PREVIOUS);
     }
 
     @Test
     void aNodeThatKnowsOfAClusterWithALogFoundsNone() {
         assertThat(in(Stage.NEW))
                 .isNotEmpty()
-                .allMatch(each -> each.log() == Log.NONE && !each.hasFormerLog() && !each.awaitsLog())
-                .noneMatch(
-                        each -> List.of(Entry.JOINING, Entry.EMPTY, Entry.LOST).contains(each.entry()));
+                .allMatch(each -> each.log() == LogState.NONE && !each.hasFormerLog() && !each.awaitsLog())
+                .noneMatch(each -> List.of(JoinState.JOINING, JoinState.EMPTY, JoinState.LOST)
+                        .contains(each.entry()));
     }
 
     @Test
     void noLogIsBegunBesideAnother() {
-        assertThat(in(Stage.NEW, Stage.JOINING, Stage.RETURNING, Stage.LOST)).allMatch(each -> each.log() == Log.NONE);
+        assertThat(in(Stage.NEW, Stage.JOINING, Stage.RETURNING, Stage.LOST))
+                .allMatch(each -> each.log() == LogState.NONE);
     }
 
     @Test

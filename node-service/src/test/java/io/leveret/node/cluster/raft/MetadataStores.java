@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class MetadataStores {
     static final List<String> NAMES = List.of("a@host", "b@host", "c@host");
     static final MemberState VOTER =
-            new MemberState(false, 0, MemberState.Log.OWN, MemberState.Entry.WITH_VOTERS, false, false, null);
+            new MemberState(false, 0, MemberState.LogState.OWN, MemberState.JoinState.WITH_VOTERS, false, false, null);
 
     @TempDir
     Path folder;

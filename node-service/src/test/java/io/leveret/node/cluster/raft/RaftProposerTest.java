@@ -33,7 +33,7 @@ class RaftProposerTest {
     Path home;
 
     /** A Raft group that agrees at once. Another thread applies each command while the worker takes its next step. */
-    private static final class QuickRaft implements RaftCalls {
+    private static final class QuickRaft implements RaftOperations {
         private final LinkedBlockingQueue<byte[]> written = new LinkedBlockingQueue<>();
 
         @Override

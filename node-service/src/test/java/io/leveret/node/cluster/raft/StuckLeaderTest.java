@@ -30,7 +30,7 @@ class StuckLeaderTest extends MetadataStores {
         assertThat(stores.get(joining).image().vhost(new VhostName("v"))).isNotNull();
     }
 
-    private static void leaveAChangePending(RaftLink raft) throws ReflectiveOperationException {
+    private static void leaveAChangePending(LocalRaftServer raft) throws ReflectiveOperationException {
         Object state = ((AtomicReference<?>) field(field(raft.division(), "role"), "leaderState")).get();
         Object pending = field(state, "pendingRequests");
         Method add = pending.getClass().getDeclaredMethod("addConfRequest", SetConfigurationRequest.class);

@@ -8,8 +8,8 @@ import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.broker.definitions.Outcome;
-import io.leveret.node.cluster.metadata.ImageBytes;
 import io.leveret.node.cluster.metadata.MetadataListener;
+import io.leveret.node.cluster.metadata.SnapshotCodec;
 import io.leveret.testing.ErrorLines;
 import java.util.List;
 import java.util.Map;
@@ -55,9 +55,9 @@ class UnusableCommandsTest extends MetadataStores {
 
         stop(NAMES.get(2));
         get(start(NAMES.get(2)));
-        byte[] expected = ImageBytes.encode(get(store.clusterUpToDate()));
+        byte[] expected = SnapshotCodec.encode(get(store.clusterUpToDate()));
         for (RatisMetadataStore each : stores.values()) {
-            assertThat(ImageBytes.encode(get(each.clusterUpToDate()))).isEqualTo(expected);
+            assertThat(SnapshotCodec.encode(get(each.clusterUpToDate()))).isEqualTo(expected);
         }
     }
 

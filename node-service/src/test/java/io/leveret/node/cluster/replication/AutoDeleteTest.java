@@ -2,7 +2,7 @@ package io.leveret.node.cluster.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.node.cluster.replication.core.QueueMode;
+import io.leveret.node.cluster.replication.core.copy.QueueMode;
 import io.leveret.node.runtime.ManualExecutor;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;

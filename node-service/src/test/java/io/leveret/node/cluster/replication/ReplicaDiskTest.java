@@ -2,11 +2,11 @@ package io.leveret.node.cluster.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.LiveMessage;
-import io.leveret.node.broker.queue.QueueEvent;
+import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.cluster.replication.core.MessageCopy;
 import io.leveret.node.cluster.replication.core.ReplicaMessage;
 import io.leveret.node.cluster.replication.core.ReplicaOutput;
@@ -17,7 +17,7 @@ import io.leveret.node.journal.CheckpointBytes;
 import io.leveret.node.journal.CheckpointWriter;
 import io.leveret.node.journal.FileJournal;
 import io.leveret.node.journal.JournalSettings;
-import io.leveret.node.journal.Release;
+import io.leveret.node.journal.ReclaimRequest;
 import io.leveret.node.runtime.ManualExecutor;
 import io.leveret.node.runtime.RecordedFaults;
 import io.leveret.node.runtime.SystemClock;
@@ -86,7 +86,7 @@ class ReplicaDiskTest {
             executor.inside(() -> {
                 disk.begin();
                 ReplicaRecord.Event settle = new ReplicaRecord.Queued(
-                        new MessageId(1, 2), new QueueEvent.Settled(RunSet.of(settled), QueueEvent.Reason.ACKED));
+                        new MessageId(1, 2), new QueueEvent.Settled(IdRangeSet.of(settled), QueueEvent.Reason.ACKED));
                 state.apply(settle);
                 state.journal(settle, MessageId.ZERO, output);
                 MessageCopy copy = new MessageCopy(
@@ -138,7 +138,7 @@ class ReplicaDiskTest {
     }
 
     /** A request of the journal for all live messages. It records the answer. */
-    private static final class Asked implements Release {
+    private static final class Asked implements ReclaimRequest {
         long[] live = {};
         byte[] checkpoint = {};
 

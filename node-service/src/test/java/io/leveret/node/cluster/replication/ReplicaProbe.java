@@ -1,15 +1,15 @@
 package io.leveret.node.cluster.replication;
 
-import io.leveret.node.broker.definitions.Replication;
+import io.leveret.node.broker.definitions.VhostReplicationState;
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.BodyReader;
-import io.leveret.node.broker.queue.LiveMessage;
-import io.leveret.node.broker.queue.LiveMessages;
+import io.leveret.node.broker.queue.core.BodyReader;
+import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.broker.queue.core.LiveMessages;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
-import io.leveret.node.cluster.replication.core.QueueMode;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
+import io.leveret.node.cluster.replication.core.copy.QueueMode;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,10 +20,10 @@ public final class ReplicaProbe {
     private ReplicaProbe() {}
 
     public static ReplicaSet replicas(ClusterImage image, QueuePlacement placement) {
-        return new ReplicaSets(image).of(placement);
+        return new ReplicaSetFactory(image).of(placement);
     }
 
-    public static QueueMode mode(Replication.Role role) {
+    public static QueueMode mode(VhostReplicationState.Role role) {
         return QueuePolicy.modeOf(role);
     }
 
@@ -39,7 +39,7 @@ public final class ReplicaProbe {
      */
     public static void keepReading(LocalReplica replica, BooleanSupplier goesOn, AtomicLong found) {
         LiveMessages live = replica.state().queue().live();
-        RunSet ids = live.runs(MessageId.ZERO, replica.state().end());
+        IdRangeSet ids = live.runs(MessageId.ZERO, replica.state().end());
         MessageId oldest = new MessageId(ids.epoch(0), ids.firstIndex(0));
         keepReading(replica, oldest, goesOn, found);
     }

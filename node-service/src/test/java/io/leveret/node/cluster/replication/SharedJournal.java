@@ -1,14 +1,14 @@
 package io.leveret.node.cluster.replication;
 
 import io.leveret.node.broker.message.Message;
-import io.leveret.node.broker.queue.BodyReader;
-import io.leveret.node.broker.queue.LiveMessage;
+import io.leveret.node.broker.queue.core.BodyReader;
+import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.cluster.replication.core.MessageCopy;
 import io.leveret.node.cluster.replication.core.ReplicaRecord;
 import io.leveret.node.cluster.replication.core.ReplicaState;
 import io.leveret.node.journal.CrashingJournal;
-import io.leveret.node.journal.Release;
-import io.leveret.node.journal.ReleaseOwner;
+import io.leveret.node.journal.ReclaimHandler;
+import io.leveret.node.journal.ReclaimRequest;
 import io.leveret.node.runtime.SerialExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * The journal of a simulated process with the replicas of its queues, connected as in a node. The journal, {@link
  * ReplicaDisk} and {@link JournalRecovery} are the production code. For simulations outside this package.
  */
-public final class SharedJournal implements ReleaseOwner {
+public final class SharedJournal implements ReclaimHandler {
     private final CrashingJournal files;
     private final Map<Long, Stream> open = new TreeMap<>();
     /** By event loop. In a simulation each queue of a process has its own. */
@@ -81,7 +81,7 @@ public final class SharedJournal implements ReleaseOwner {
     }
 
     @Override
-    public void release(Release release) {
+    public void release(ReclaimRequest release) {
         Stream owner = open.get(release.stream());
         if (owner == null) {
             release.forget();
@@ -138,7 +138,7 @@ public final class SharedJournal implements ReleaseOwner {
             disk.released(entry);
         }
 
-        public void read(List<BodyReader.Request> requests, BodyReader.Completion completion) {
+        public void read(List<BodyReader.Request> requests, BodyReader.BodyCallback completion) {
             disk.read(requests, completion);
         }
 

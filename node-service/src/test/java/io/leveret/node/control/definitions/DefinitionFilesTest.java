@@ -1,6 +1,6 @@
 package io.leveret.node.control.definitions;
 
-import static io.leveret.node.ControlFixture.expect;
+import static io.leveret.node.server.ControlFixture.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,12 +10,12 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.json.LenientJson;
 import io.leveret.model.view.ImportReport;
 import io.leveret.model.view.ImportedObject;
-import io.leveret.node.ControlFixture;
-import io.leveret.node.ControlFixture.Reply;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.EffectivePolicy;
-import io.leveret.node.broker.definitions.PolicyMatchers;
+import io.leveret.node.broker.definitions.PolicyMatcherCache;
+import io.leveret.node.server.ControlFixture;
+import io.leveret.node.server.ControlFixture.Reply;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -98,7 +98,7 @@ class DefinitionFilesTest {
     }
 
     private static EffectivePolicy policy(String vhost, String name) {
-        return new PolicyMatchers().forQueue(image(), queue(vhost, name));
+        return new PolicyMatcherCache().forQueue(image(), queue(vhost, name));
     }
 
     private static int logIn(String user, String password) {
@@ -282,13 +282,14 @@ class DefinitionFilesTest {
 
     @Test
     void theFilesOfAFolderCountAsOne(@TempDir Path files) throws Exception {
-        assertThatThrownBy(() -> StartDefinitions.read(files)).hasMessageContaining("a directory without *.json files");
+        assertThatThrownBy(() -> StartupDefinitions.read(files))
+                .hasMessageContaining("a directory without *.json files");
         Files.writeString(files.resolve("a.json"), "{'queues': [{'vhost': 'shop', 'name': 'early'}]}");
-        assertThatThrownBy(() -> StartDefinitions.read(files).load(node.scope()))
+        assertThatThrownBy(() -> StartupDefinitions.read(files).load(node.scope()))
                 .hasMessageContaining("a.json queues[0]");
         Files.copy(FILES.resolve("06-byte-order-mark.json"), files.resolve("b.json"));
         Files.writeString(files.resolve("c.json"), "{'users': [{'name': 'shop', 'password': 'last'}]}");
-        StartDefinitions.read(files).load(node.scope());
+        StartupDefinitions.read(files).load(node.scope());
         assertThat(image().queues(new VhostName("shop"))).containsOnlyKeys("early", "bestellungen.größe-l");
         assertThat(logIn("shop", "last")).isEqualTo(200);
     }

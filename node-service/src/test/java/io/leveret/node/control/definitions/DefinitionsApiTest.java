@@ -1,10 +1,10 @@
 package io.leveret.node.control.definitions;
 
-import static io.leveret.node.ControlFixture.expect;
+import static io.leveret.node.server.ControlFixture.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.node.ControlFixture;
-import io.leveret.node.ControlFixture.Reply;
+import io.leveret.node.server.ControlFixture;
+import io.leveret.node.server.ControlFixture.Reply;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -2,7 +2,7 @@ package io.leveret.node.control.definitions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.node.WholeNodesTest;
+import io.leveret.node.server.WholeNodesTest;
 import java.net.http.HttpResponse;
 import java.util.Map;
 import java.util.stream.Collectors;

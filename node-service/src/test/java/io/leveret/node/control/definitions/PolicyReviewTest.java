@@ -1,13 +1,13 @@
 package io.leveret.node.control.definitions;
 
-import static io.leveret.node.ControlFixture.expect;
+import static io.leveret.node.server.ControlFixture.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.view.ImportReport;
 import io.leveret.model.view.MigrationFinding;
 import io.leveret.model.view.MigrationReport;
-import io.leveret.node.ControlFixture;
-import io.leveret.node.ControlFixture.Reply;
+import io.leveret.node.server.ControlFixture;
+import io.leveret.node.server.ControlFixture.Reply;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.stream.Collectors;

@@ -1,11 +1,11 @@
 package io.leveret.node.control.resource;
 
-import static io.leveret.node.ControlFixture.expect;
+import static io.leveret.node.server.ControlFixture.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leveret.model.QueueName;
-import io.leveret.node.ControlFixture;
+import io.leveret.node.server.ControlFixture;
 import io.leveret.testing.ErrorLines;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -8,10 +8,10 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
-import io.leveret.node.ControlFixture;
-import io.leveret.node.ServedNode;
 import io.leveret.node.SignedRequests;
 import io.leveret.node.config.NodeConfig;
+import io.leveret.node.server.ControlFixture;
+import io.leveret.node.server.NodeServer;
 import io.leveret.testing.FreePorts;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -35,7 +35,7 @@ class DiagnosticsTest {
     @TempDir
     static Path folder;
 
-    private static ServedNode node;
+    private static NodeServer node;
 
     @BeforeAll
     static void start() throws Exception {
@@ -44,7 +44,7 @@ class DiagnosticsTest {
                 new NodeName("a"), "127.0.0.1", ports.next(), ports.next(), ports.next(), ports.next());
         CLIENTS.setPort(ports.next());
         CLIENTS.setAutomaticRecoveryEnabled(false);
-        node = new ServedNode(NodeConfig.fromEnvironment(Map.of(
+        node = new NodeServer(NodeConfig.fromEnvironment(Map.of(
                 "LEVERET_SECRET",
                 ControlFixture.SECRET,
                 "LEVERET_NODE_NAME",

@@ -1,6 +1,6 @@
 package io.leveret.node.control.resource;
 
-import static io.leveret.node.ControlFixture.expect;
+import static io.leveret.node.server.ControlFixture.expect;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -14,7 +14,7 @@ import io.leveret.model.QueueName;
 import io.leveret.model.view.FetchedMessage;
 import io.leveret.model.view.MoveView;
 import io.leveret.model.view.TailedMessage;
-import io.leveret.node.ControlFixture;
+import io.leveret.node.server.ControlFixture;
 import io.leveret.testing.ErrorLines;
 import java.io.IOException;
 import java.nio.file.Path;

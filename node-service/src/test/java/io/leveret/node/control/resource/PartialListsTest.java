@@ -1,6 +1,6 @@
 package io.leveret.node.control.resource;
 
-import static io.leveret.node.ControlFixture.expect;
+import static io.leveret.node.server.ControlFixture.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -14,7 +14,7 @@ import io.leveret.model.control.QueueValues;
 import io.leveret.model.control.Topology;
 import io.leveret.model.view.BindingView;
 import io.leveret.model.view.QueueView;
-import io.leveret.node.ControlFixture;
+import io.leveret.node.server.ControlFixture;
 import io.leveret.testing.ErrorLines;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.PolicyDefinition;
-import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.ControlApiException;
+import io.leveret.node.control.resource.broker.PolicyResource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,7 +49,7 @@ class PolicyFrameTest {
             })
     void whatIsNotIsRefusedInWordsThatUsersKnow(String fields, String sentence) {
         assertThatThrownBy(() -> policy(fields))
-                .isInstanceOf(ControlRefusal.class)
+                .isInstanceOf(ControlApiException.class)
                 .hasMessageContaining(sentence);
     }
 

@@ -1,9 +1,9 @@
 package io.leveret.node.control.resource;
 
-import static io.leveret.node.ControlFixture.expect;
+import static io.leveret.node.server.ControlFixture.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.node.ControlFixture;
+import io.leveret.node.server.ControlFixture;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;

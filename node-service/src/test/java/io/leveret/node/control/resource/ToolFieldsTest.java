@@ -1,6 +1,6 @@
 package io.leveret.node.control.resource;
 
-import static io.leveret.node.ControlFixture.expect;
+import static io.leveret.node.server.ControlFixture.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,8 +8,8 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.DefaultConsumer;
-import io.leveret.node.ControlFixture;
 import io.leveret.node.control.http.Json;
+import io.leveret.node.server.ControlFixture;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

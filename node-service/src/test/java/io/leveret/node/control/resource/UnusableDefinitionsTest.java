@@ -1,6 +1,6 @@
 package io.leveret.node.control.resource;
 
-import static io.leveret.node.ControlFixture.expect;
+import static io.leveret.node.server.ControlFixture.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,10 +8,10 @@ import io.leveret.model.VhostName;
 import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PolicyDefinition;
-import io.leveret.node.ControlFixture;
 import io.leveret.node.LoggedLines;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Migration;
+import io.leveret.node.server.ControlFixture;
 import io.leveret.testing.ErrorLines;
 import java.nio.file.Path;
 import java.util.List;

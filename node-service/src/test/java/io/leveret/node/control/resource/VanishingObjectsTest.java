@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import io.leveret.model.view.MoveView;
-import io.leveret.node.WholeNodesTest;
 import io.leveret.node.broker.message.Message;
-import io.leveret.node.setaside.SetAside;
+import io.leveret.node.server.WholeNodesTest;
+import io.leveret.node.setaside.SetAsideStore;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
@@ -150,7 +150,8 @@ class VanishingObjectsTest extends WholeNodesTest {
 
     @Test
     void messagesThatAreDiscardedDuringTheirRestoreAreNotFound() throws Exception {
-        SetAside.Kept kept = new SetAside.Kept(new Message("", "q", new byte[2], new byte[1], true), Long.MAX_VALUE);
+        SetAsideStore.StoredMessage kept =
+                new SetAsideStore.StoredMessage(new Message("", "q", new byte[2], new byte[1], true), Long.MAX_VALUE);
         for (int i = 0; i < ROUNDS; i++) {
             String id = "a" + i;
             node.process
@@ -159,7 +160,8 @@ class VanishingObjectsTest extends WholeNodesTest {
                             id,
                             null,
                             "a test",
-                            List.of(List.of(kept), List.<SetAside.Kept>of()).iterator()::next);
+                            List.of(List.of(kept), List.<SetAsideStore.StoredMessage>of())
+                                    .iterator()::next);
             // The first page over and over, so the restore never finishes.
             String step = "{\"vhost\":\"/\",\"name\":\"to\",\"next\":{\"messages\":0,\"offset\":0}}";
             expectAfterDeleting(404, "/node/process/set-aside/" + id, "/node/set-aside/" + id + "/restore", step);

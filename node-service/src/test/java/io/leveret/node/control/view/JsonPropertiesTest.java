@@ -3,7 +3,7 @@ package io.leveret.node.control.view;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.ControlApiException;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -22,7 +22,7 @@ class JsonPropertiesTest {
             "{\"delivery_mode\":\"2\"}",
             "{\"priority\":256}"
         }) {
-            assertThatThrownBy(() -> bytes(json)).as(json).isInstanceOf(ControlRefusal.class);
+            assertThatThrownBy(() -> bytes(json)).as(json).isInstanceOf(ControlApiException.class);
         }
     }
 

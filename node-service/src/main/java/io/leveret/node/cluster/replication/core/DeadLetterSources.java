@@ -1,7 +1,7 @@
 package io.leveret.node.cluster.replication.core;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.RunSet;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -61,15 +61,15 @@ final class DeadLetterSources {
         epochs.keySet().removeIf(output::isDeleted);
         for (long source : log.state().dedupe().deadLetterSources()) {
             if (output.isDeleted(source)) {
-                log.put(new ReplicaRecord.DeadLettersSettled(log.nextId(), source, ALL, new RunSet()));
+                log.put(new ReplicaRecord.DeadLettersSettled(log.nextId(), source, ALL, new IdRangeSet()));
             }
         }
     }
 
     /** After a purge, a restore that is resumed begins this queue again. */
     void forgetRestores() {
-        for (long source : RestoreOrigins.sources(log.state())) {
-            log.put(new ReplicaRecord.DeadLettersSettled(log.nextId(), source, ALL, new RunSet()));
+        for (long source : RestorePublishIds.sources(log.state())) {
+            log.put(new ReplicaRecord.DeadLettersSettled(log.nextId(), source, ALL, new IdRangeSet()));
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.leveret.node.cluster.replication.core;
 
-import io.leveret.node.broker.message.RunSet;
+import io.leveret.node.broker.message.IdRangeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param delivered the messages in the queue that earlier leaders have delivered; null: perhaps all
  */
 public record Handover(
-        long orderlySince, boolean isSyncWanted, @Nullable RunSet delivered) {
+        long orderlySince, boolean isSyncWanted, @Nullable IdRangeSet delivered) {
     /**
      * Reads it from the replica that is about to lead.
      *
@@ -24,7 +24,8 @@ public record Handover(
         boolean isValid = last != null
                 && last.isBegun()
                 && placement.lossyEpoch() != placement.epoch()
-                && (last.id().epoch() + 1 == placement.epoch() || !state.rules().has(Rule.MOVE_IS_OF_THE_LAST_EPOCH));
+                && (last.id().epoch() + 1 == placement.epoch()
+                        || !state.rules().has(ProtocolRule.MOVE_IS_OF_THE_LAST_EPOCH));
         return last == null || !isValid
                 ? new Handover(placement.epoch(), false, null)
                 : new Handover(last.since(), last.isSyncWanted(), last.delivered());

@@ -21,7 +21,7 @@ final class InSyncSet {
     private static final int SAMPLES = 8;
 
     private final int self;
-    private final Rules rules;
+    private final ProtocolRules rules;
     private final Map<Integer, MirrorSession> sessions = new HashMap<>();
     /** The joins whose outcome is unknown, by node. */
     private final Map<Integer, PendingJoin> pendingJoins = new HashMap<>();
@@ -35,7 +35,7 @@ final class InSyncSet {
      * The last event of the log at earlier times. An unanswered event before a sample is at least as old as the sample.
      */
     private final ArrayDeque<Sample> samples = new ArrayDeque<>();
-    /** Used only without {@link Rule#SHRINK_COUNTS_WHEN_APPLIED}: nodes whose shrink was proposed. */
+    /** Used only without {@link ProtocolRule#SHRINK_COUNTS_WHEN_APPLIED}: nodes whose shrink was proposed. */
     private final Set<Integer> assumedGone = new HashSet<>();
 
     private ReplicaSet placement;
@@ -45,7 +45,7 @@ final class InSyncSet {
 
     private record Sample(long time, MessageId end) {}
 
-    InSyncSet(int self, ReplicaSet placement, Rules rules) {
+    InSyncSet(int self, ReplicaSet placement, ProtocolRules rules) {
         this.self = self;
         this.placement = placement;
         this.rules = rules;
@@ -69,7 +69,7 @@ final class InSyncSet {
     private boolean isRecorded(MirrorSession session) {
         ReplicaSet.Replica recorded = placement.replica(session.node());
         return recorded != null
-                && (!rules.has(Rule.SESSION_NEEDS_BOOT_AND_GENERATION)
+                && (!rules.has(ProtocolRule.SESSION_NEEDS_BOOT_AND_GENERATION)
                         || (recorded.boot() == session.id.boot() && recorded.generation() == session.id.generation()));
     }
 
@@ -107,7 +107,7 @@ final class InSyncSet {
     boolean isNeeded(int node) {
         return node == self
                 || (placement.isInSync(node) && !assumedGone.contains(node))
-                || (pendingJoins.containsKey(node) && rules.has(Rule.PENDING_JOIN_IS_NEEDED));
+                || (pendingJoins.containsKey(node) && rules.has(ProtocolRule.PENDING_JOIN_IS_NEEDED));
     }
 
     boolean isPendingJoin(int node) {
@@ -116,7 +116,7 @@ final class InSyncSet {
 
     /** Whether a Hello of the node is to be adopted. */
     boolean isAdopted(int node) {
-        return placement.isInSync(node) || (isPendingJoin(node) && rules.has(Rule.PENDING_JOIN_IS_ADOPTED));
+        return placement.isInSync(node) || (isPendingJoin(node) && rules.has(ProtocolRule.PENDING_JOIN_IS_ADOPTED));
     }
 
     void joinProposed(MirrorSession session) {
@@ -153,7 +153,7 @@ final class InSyncSet {
                     : isOnDisk ? session.durable : session.received;
             if (its.compareTo(least) < 0) {
                 behind++;
-                if (rules.has(Rule.COMMIT_NEEDS_ALL) || 2 * behind >= replicas.size()) {
+                if (rules.has(ProtocolRule.COMMIT_NEEDS_ALL) || 2 * behind >= replicas.size()) {
                     least = its;
                 }
             }
@@ -203,7 +203,7 @@ final class InSyncSet {
     }
 
     void shrinkProposed(int node) {
-        if (!rules.has(Rule.SHRINK_COUNTS_WHEN_APPLIED)) {
+        if (!rules.has(ProtocolRule.SHRINK_COUNTS_WHEN_APPLIED)) {
             assumedGone.add(node);
         }
     }

@@ -1,10 +1,10 @@
 package io.leveret.node.cluster.replication.core;
 
 import io.leveret.model.definition.MirroringPolicy;
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.QueueEvent;
-import io.leveret.node.broker.queue.QueueLog;
+import io.leveret.node.broker.queue.core.QueueEvent;
+import io.leveret.node.broker.queue.core.QueueLog;
 import io.leveret.node.cluster.replication.core.ReplicaRecord.Event;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leads one queue in one epoch. It recognises copies of publishes ({@link PublishDedupe}), writes the log ({@link
+ * Leads one queue in one epoch. It recognises copies of publishes ({@link PublishDeduplicator}), writes the log ({@link
  * LeaderLog}), answers publishes when they are committed, and brings the mirrors up to date ({@link Reconciliation}).
  * See docs/internals/replication.md, "Publish and confirm".
  *
@@ -37,16 +37,16 @@ public final class LeaderCore implements QueueLog {
     private final long epoch;
     private final Handover handover;
     private final LeaderLog log;
-    private final PublishDedupe arrivals;
+    private final PublishDeduplicator arrivals;
     private final ReplicaState state;
     private final LeaderOutput output;
     private final MetadataProposals metadata;
-    private final Rules rules;
+    private final ProtocolRules rules;
     private final InSyncSet inSync;
     private final AwaitedJoins awaitedJoins;
     private final Reconciliation mirrors;
-    private final PendingAnswers byReceived = new PendingAnswers();
-    private final PendingAnswers byDurable = new PendingAnswers();
+    private final PendingConfirms byReceived = new PendingConfirms();
+    private final PendingConfirms byDurable = new PendingConfirms();
     private final Map<ChannelKey, OriginChannel> origins = new HashMap<>();
     private final DeadLetterSources sources;
     private final Consumer<Event> onCommitted;
@@ -56,7 +56,7 @@ public final class LeaderCore implements QueueLog {
     private int inSyncNeeded;
 
     private @Nullable OriginChannel latest;
-    private @Nullable MirrorLag lag;
+    private @Nullable MirrorLagDetector lag;
     private boolean isRefusing;
     private boolean isHoldingTransient;
 
@@ -70,7 +70,7 @@ public final class LeaderCore implements QueueLog {
             LeaderSettings settings,
             LeaderOutput output,
             MetadataProposals metadata) {
-        this(state, placement, settings, output, metadata, Rules.ALL);
+        this(state, placement, settings, output, metadata, ProtocolRules.ALL);
     }
 
     LeaderCore(
@@ -79,7 +79,7 @@ public final class LeaderCore implements QueueLog {
             LeaderSettings settings,
             LeaderOutput output,
             MetadataProposals metadata,
-            Rules rules) {
+            ProtocolRules rules) {
         this.self = placement.leader();
         this.epoch = placement.epoch();
         this.handover = Handover.of(state, placement);
@@ -93,7 +93,7 @@ public final class LeaderCore implements QueueLog {
         this.awaitedJoins = new AwaitedJoins(inSync);
         awaitedJoins.update(inSyncNeeded);
         this.log = new LeaderLog(state, inSync, output, rules);
-        this.arrivals = new PublishDedupe(log, output, handover.orderlySince(), rules);
+        this.arrivals = new PublishDeduplicator(log, output, handover.orderlySince(), rules);
         this.mirrors = new Reconciliation(log, inSync, settings, output, metadata, rules);
         this.sources = new DeadLetterSources(log, output);
         this.onCommitted = mirrors::committed;
@@ -110,7 +110,7 @@ public final class LeaderCore implements QueueLog {
             mirrors.synchronise(true);
         }
         if (placement.hasAbandoned() && state.dedupe().frozenEpoch() < placement.lossyEpoch()) {
-            RunSet duplicates =
+            IdRangeSet duplicates =
                     state.dedupe().duplicates(state.known(), state.queue().live()::contains);
             log.put(new ReplicaRecord.Freeze(log.nextId(), placement.lossyEpoch()));
             if (!duplicates.isEmpty()) {
@@ -147,11 +147,11 @@ public final class LeaderCore implements QueueLog {
         return state;
     }
 
-    LeaderLog log() {
+    public LeaderLog log() {
         return log;
     }
 
-    Rules rules() {
+    ProtocolRules rules() {
         return rules;
     }
 
@@ -191,7 +191,7 @@ public final class LeaderCore implements QueueLog {
      * Refuses a message and ends its session, or a later publish of the session could be accepted before this one. The
      * origin keeps what is unanswered, and tries again.
      */
-    void refuse(OriginMessage.ToLeader message) {
+    public void refuse(OriginMessage.ToLeader message) {
         ChannelKey key = message.channel();
         OriginChannel channel = origins.get(key);
         if (channel != null && channel.session == message.session()) {
@@ -206,7 +206,7 @@ public final class LeaderCore implements QueueLog {
         }
         if (open.source() != 0) {
             latest = null;
-            if (rules.has(Rule.FORMER_SOURCES_ARE_REFUSED) && !sources.admit(open, origins)) {
+            if (rules.has(ProtocolRule.FORMER_SOURCES_ARE_REFUSED) && !sources.admit(open, origins)) {
                 return;
             }
         }
@@ -225,7 +225,7 @@ public final class LeaderCore implements QueueLog {
             channel = origins.get(key);
             latest = channel;
         }
-        if (!rules.has(Rule.PUBLISH_NEEDS_SESSION)) {
+        if (!rules.has(ProtocolRule.PUBLISH_NEEDS_SESSION)) {
             channel = origins.computeIfAbsent(key, OriginChannel::new);
             channel.session = session;
         }
@@ -246,7 +246,7 @@ public final class LeaderCore implements QueueLog {
         MessageId point = arrivals.take(publish, channel);
         if (point == null) {
             output.answer(key, number, number, false);
-        } else if (isPersistent && rules.has(Rule.PERSISTENT_WAITS_FOR_DISK)) {
+        } else if (isPersistent && rules.has(ProtocolRule.PERSISTENT_WAITS_FOR_DISK)) {
             byDurable.add(point, channel, number, before);
         } else {
             byReceived.add(point, channel, number, before);
@@ -264,9 +264,9 @@ public final class LeaderCore implements QueueLog {
         channel.lastArrived = settle.number();
         boolean isKnown = mayConfirm(settle.ids());
         output.settle(settle.ids());
-        if (!isKnown && rules.has(Rule.TX_ACKS_OF_UNKNOWN_ARE_REFUSED)) {
+        if (!isKnown && rules.has(ProtocolRule.TX_ACKS_OF_UNKNOWN_ARE_REFUSED)) {
             output.answer(channel.key, settle.number(), settle.number(), false);
-        } else if (rules.has(Rule.TX_ACKS_WAIT_FOR_DISK)) {
+        } else if (rules.has(ProtocolRule.TX_ACKS_WAIT_FOR_DISK)) {
             byDurable.add(state.end(), channel, settle.number(), before);
         } else {
             output.answer(channel.key, settle.number(), settle.number(), true);
@@ -279,7 +279,7 @@ public final class LeaderCore implements QueueLog {
      * and the message comes back under another id. The same holds for ids that are known only from another replica or
      * by a later purge.
      */
-    private boolean mayConfirm(RunSet ids) {
+    private boolean mayConfirm(IdRangeSet ids) {
         boolean[] isSure = {
             ids.minus(state.known()).isEmpty()
                     && ids.intersection(state.dedupe().copies()).isEmpty()
@@ -289,8 +289,9 @@ public final class LeaderCore implements QueueLog {
                     new MessageId(fromEpoch, Math.max(fromIndex, state.ends().of(fromEpoch) + 1));
             MessageId to = new MessageId(toEpoch, toIndex);
             if (from.compareTo(to) <= 0) {
-                isSure[0] &=
-                        RunSet.range(from, to).minus(state.liveIds(from, to)).isEmpty();
+                isSure[0] &= IdRangeSet.range(from, to)
+                        .minus(state.liveIds(from, to))
+                        .isEmpty();
             }
         });
         return isSure[0];
@@ -417,7 +418,7 @@ public final class LeaderCore implements QueueLog {
 
     /** From now on lagging mirrors are evicted before their deadline. */
     public void evictBy(MirrorEviction eviction) {
-        MirrorLag watch = new MirrorLag(inSync, eviction);
+        MirrorLagDetector watch = new MirrorLagDetector(inSync, eviction);
         lag = watch;
         mirrors.holdBack(session -> inSync.placement().inSyncCount() >= kept() && watch.isHeldBack(session));
     }
@@ -434,7 +435,7 @@ public final class LeaderCore implements QueueLog {
     /** Compares the mirrors with each other. Call it every {@link MirrorEviction#checkNanos} while {@link #mayLag}. */
     public void checkLag() {
         if (lag != null && mayLag()) {
-            lag.check(new MirrorLag.Progress(state.end(), state.durableEnd()), kept());
+            lag.check(new MirrorLagDetector.Progress(state.end(), state.durableEnd()), kept());
         } else if (lag != null) {
             lag.clear();
         }
@@ -460,7 +461,7 @@ public final class LeaderCore implements QueueLog {
      * @param delivered the messages in the queue that were delivered
      * @return the event
      */
-    MessageId announceMove(boolean isBegun, RunSet delivered) {
+    MessageId announceMove(boolean isBegun, IdRangeSet delivered) {
         MessageId id = log.nextId();
         log.put(new ReplicaRecord.MoveAnnounced(
                 id, isBegun, handover.orderlySince(), mirrors.isSyncWanted(), delivered));
@@ -468,7 +469,7 @@ public final class LeaderCore implements QueueLog {
     }
 
     /** Refuses new publishes, or takes them again. Their origins keep what is refused. */
-    void refusePublishes(boolean isRefusingNow) {
+    public void refusePublishes(boolean isRefusingNow) {
         isRefusing = isRefusingNow;
     }
 
@@ -492,7 +493,7 @@ public final class LeaderCore implements QueueLog {
 
     /** The connection to a mirror ended, and its session with it. */
     public void disconnected(int node) {
-        if (rules.has(Rule.SESSION_ENDS_WITH_CONNECTION)) {
+        if (rules.has(ProtocolRule.SESSION_ENDS_WITH_CONNECTION)) {
             inSync.close(node);
         }
     }
@@ -558,7 +559,7 @@ public final class LeaderCore implements QueueLog {
     /** Finds out how far the log is committed, and answers the publishes that waited for it. */
     public void advance() {
         ReplicaSet placement = inSync.placement();
-        if (placement.epoch() != epoch || (!placement.isOpened() && rules.has(Rule.COMMIT_NEEDS_OPEN))) {
+        if (placement.epoch() != epoch || (!placement.isOpened() && rules.has(ProtocolRule.COMMIT_NEEDS_OPEN))) {
             return;
         }
         boolean hasAdvanced = log.advance(onCommitted);

@@ -1,9 +1,9 @@
 package io.leveret.node.cluster.replication.core;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.QueueEvent;
-import io.leveret.node.broker.queue.QueueLog;
+import io.leveret.node.broker.queue.core.QueueEvent;
+import io.leveret.node.broker.queue.core.QueueLog;
 import io.leveret.node.cluster.replication.core.ReplicaRecord.Event;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -15,12 +15,12 @@ import java.util.function.Consumer;
  *
  * <p>Owned by the queue's executor. Bound: as {@link ReplicaState}, which holds the events.
  */
-final class LeaderLog implements QueueLog {
+public final class LeaderLog implements QueueLog {
     private final long epoch;
     private final ReplicaState state;
     private final InSyncSet inSync;
     private final LeaderOutput output;
-    private final RunSet corrupt = new RunSet();
+    private final IdRangeSet corrupt = new IdRangeSet();
     private Consumer<TailEvent> watcher = event -> {};
     private BooleanSupplier isCopied = () -> false;
     private long index;
@@ -28,33 +28,33 @@ final class LeaderLog implements QueueLog {
     private MessageId durable = MessageId.ZERO;
 
     /** @param state this node's replica, which has no event of the epoch */
-    LeaderLog(ReplicaState state, InSyncSet inSync, LeaderOutput output, Rules rules) {
+    LeaderLog(ReplicaState state, InSyncSet inSync, LeaderOutput output, ProtocolRules rules) {
         this.epoch = inSync.placement().epoch();
         this.state = state;
         this.inSync = inSync;
         this.output = output;
-        if (!rules.has(Rule.OLD_ANSWERS_ARE_VOID)) {
+        if (!rules.has(ProtocolRule.OLD_ANSWERS_ARE_VOID)) {
             committed = state.end();
             durable = state.end();
         }
     }
 
-    long epoch() {
+    public long epoch() {
         return epoch;
     }
 
     /** The leader's replica. */
-    ReplicaState state() {
+    public ReplicaState state() {
         return state;
     }
 
     /** The last event that every needed replica has received. */
-    MessageId committed() {
+    public MessageId committed() {
         return committed;
     }
 
     /** The last event that every needed replica has on disk. */
-    MessageId durable() {
+    public MessageId durable() {
         return durable;
     }
 
@@ -62,11 +62,11 @@ final class LeaderLog implements QueueLog {
     public MessageId append(QueueEvent event) {
         MessageId id = nextId();
         if (event instanceof QueueEvent.Purged purged) {
-            RunSet kept = state.liveIds(MessageId.ZERO, id).minus(purged.ids());
+            IdRangeSet kept = state.liveIds(MessageId.ZERO, id).minus(purged.ids());
             if (isCopied.getAsBoolean()) {
                 // Another cluster may have the only copies of these.
-                kept.addAll(
-                        RunSet.range(MessageId.ZERO, new MessageId(epoch, 0)).minus(state.known()));
+                kept.addAll(IdRangeSet.range(MessageId.ZERO, new MessageId(epoch, 0))
+                        .minus(state.known()));
             }
             put(new ReplicaRecord.Purged(id, purged, kept));
         } else {
@@ -76,12 +76,12 @@ final class LeaderLog implements QueueLog {
     }
 
     /** The id of the next event. Each id must be {@link #put} before the next one is taken. */
-    MessageId nextId() {
+    public MessageId nextId() {
         return new MessageId(epoch, ++index);
     }
 
     /** Adds an event with the id that {@link #nextId} gave. */
-    void put(Event event) {
+    public void put(Event event) {
         MessageId before = state.end();
         state.apply(event);
         state.journal(event, before, output);
@@ -99,21 +99,21 @@ final class LeaderLog implements QueueLog {
     /** Settles a message that no replica can read. */
     void dropCorrupt(MessageId id) {
         corrupt.add(id);
-        settleElsewhere(RunSet.of(id));
+        settleElsewhere(IdRangeSet.of(id));
     }
 
     /** The messages that this leader has lost so. */
-    RunSet corrupt() {
+    public IdRangeSet corrupt() {
         return corrupt;
     }
 
     /** Shows each further event, once it is applied. */
-    void watch(Consumer<TailEvent> by) {
+    public void watch(Consumer<TailEvent> by) {
         watcher = by;
     }
 
     /** The metadata of the queue. */
-    ReplicaSet placement() {
+    public ReplicaSet placement() {
         return inSync.placement();
     }
 
@@ -121,7 +121,7 @@ final class LeaderLog implements QueueLog {
      * The abandoned replicas that have yet to bring their messages. A replica stays abandoned after that until it is
      * synchronised, which may wait for an operator.
      */
-    List<ReplicaSet.Replica> unmerged() {
+    public List<ReplicaSet.Replica> unmerged() {
         return placement().replicas().stream()
                 .filter(ReplicaSet.Replica::isAbandoned)
                 .filter(each -> inSync.streams().stream().noneMatch(session -> session.node() == each.node()))
@@ -129,12 +129,12 @@ final class LeaderLog implements QueueLog {
     }
 
     /** Settles messages that another replica knows to be settled. */
-    void settleElsewhere(RunSet ids) {
+    void settleElsewhere(IdRangeSet ids) {
         append(new QueueEvent.Settled(ids, QueueEvent.Reason.SETTLED_ELSEWHERE));
     }
 
     /** Settles ids whose publishes are here under other ids. */
-    void settleDuplicates(RunSet ids) {
+    void settleDuplicates(IdRangeSet ids) {
         append(new QueueEvent.Settled(ids, QueueEvent.Reason.DUPLICATE));
     }
 

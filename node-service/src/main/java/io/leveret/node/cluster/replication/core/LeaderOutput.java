@@ -1,10 +1,10 @@
 package io.leveret.node.cluster.replication.core;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.Origin;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.LiveMessage;
+import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.core.LiveMessage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -37,13 +37,13 @@ public interface LeaderOutput extends ReplicaOutput {
      * @return the id of the message; null if the queue refuses it
      */
     @Nullable
-    MessageId accept(Message message, @Nullable Origin origin, long floor, boolean isResent);
+    MessageId accept(Message message, @Nullable PublishId origin, long floor, boolean isResent);
 
     /**
      * Settles the messages that a transaction has acked, as far as they are in the queue. When this returns, {@link
      * LeaderCore#append} was called for them, and for everything that was settled before.
      */
-    void settle(RunSet ids);
+    void settle(IdRangeSet ids);
 
     /** See {@link MirrorNodes#backlogNanos}. */
     default long backlogNanos(int node) {

@@ -1,9 +1,9 @@
 package io.leveret.node.cluster.replication.core;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.Origin;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.LiveMessages;
+import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.core.LiveMessages;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -22,9 +22,9 @@ final class MergeBack {
     private final ReplicaState state;
     private final LiveMessages live;
     private final LeaderOutput output;
-    private final Rules rules;
+    private final ProtocolRules rules;
 
-    MergeBack(LeaderLog log, LeaderOutput output, Rules rules) {
+    MergeBack(LeaderLog log, LeaderOutput output, ProtocolRules rules) {
         this.log = log;
         this.state = log.state();
         this.live = state.queue().live();
@@ -39,19 +39,19 @@ final class MergeBack {
      * @return whether that was the last range, and nothing is wanted of it
      */
     boolean survey(MirrorSession session, ReplicaMessage.Held held) {
-        RunSet settledThere = held.known().minus(held.live()).within(held.from(), held.to());
-        if (rules.has(Rule.MERGE_SETTLES_WHAT_IS_SETTLED_THERE)) {
-            RunSet fresh = settledThere.minus(state.known());
+        IdRangeSet settledThere = held.known().minus(held.live()).within(held.from(), held.to());
+        if (rules.has(ProtocolRule.MERGE_SETTLES_WHAT_IS_SETTLED_THERE)) {
+            IdRangeSet fresh = settledThere.minus(state.known());
             if (!fresh.isEmpty()) {
                 log.put(new ReplicaRecord.SettledElsewhere(log.nextId(), fresh));
             }
-            RunSet settled = notOut(settledThere.intersection(state.liveIds(held.from(), held.to())));
+            IdRangeSet settled = notOut(settledThere.intersection(state.liveIds(held.from(), held.to())));
             if (!settled.isEmpty()) {
                 log.settleElsewhere(settled);
             }
         }
         session.wanted = held.live().within(held.from(), held.to());
-        if (rules.has(Rule.MERGE_SKIPS_KNOWN)) {
+        if (rules.has(ProtocolRule.MERGE_SKIPS_KNOWN)) {
             session.wanted.removeAll(state.known());
         } else {
             session.wanted.removeAll(state.liveIds(held.from(), held.to()));
@@ -64,8 +64,8 @@ final class MergeBack {
      * The ids that may be settled here because another replica knows them to be settled. Messages that are out for
      * delivery stay, and so do messages of this epoch, which the other replica cannot know.
      */
-    private RunSet notOut(RunSet ids) {
-        RunSet rest = new RunSet();
+    private IdRangeSet notOut(IdRangeSet ids) {
+        IdRangeSet rest = new IdRangeSet();
         ids.forEachRun((fromEpoch, fromIndex, toEpoch, toIndex) -> {
             for (long at = fromIndex; at <= toIndex; at++) {
                 MessageId id = new MessageId(fromEpoch, at);
@@ -80,10 +80,11 @@ final class MergeBack {
     /** Asks for the next messages, or for the next range. @return whether there is neither */
     private boolean want(MirrorSession session) {
         // A run may name a million ids. The replica brings as many messages as one answer may have.
-        RunSet next = session.wanted.part(0, WANTED_MAX);
+        IdRangeSet next = session.wanted.part(0, WANTED_MAX);
         boolean isSurveyed = next.isEmpty() && session.wantedTo.compareTo(session.limit) >= 0;
         if (!isSurveyed) {
-            output.send(session.node(), new ReplicaMessage.Want(log.epoch(), session.id, session.wantedTo, next));
+            output.send(
+                    session.node(), new ReplicaMessage.MergeRequest(log.epoch(), session.id, session.wantedTo, next));
         }
         return isSurveyed;
     }
@@ -93,17 +94,17 @@ final class MergeBack {
      *
      * @return whether nothing more is wanted of the replica
      */
-    boolean merge(MirrorSession session, ReplicaMessage.Brought brought) {
-        RunSet duplicates = new RunSet();
-        RunSet transientDuplicates = new RunSet();
-        Set<Origin> merged = new HashSet<>();
+    boolean merge(MirrorSession session, ReplicaMessage.MergeResponse brought) {
+        IdRangeSet duplicates = new IdRangeSet();
+        IdRangeSet transientDuplicates = new IdRangeSet();
+        Set<PublishId> merged = new HashSet<>();
         for (MessageCopy each : brought.copies()) {
-            if (state.known().contains(each.id()) && rules.has(Rule.MERGE_SKIPS_KNOWN)) {
+            if (state.known().contains(each.id()) && rules.has(ProtocolRule.MERGE_SKIPS_KNOWN)) {
                 continue;
             }
-            Origin origin = each.origin();
+            PublishId origin = each.origin();
             boolean isDuplicate = origin != null && (isHeld(origin) || merged.contains(origin));
-            if (isDuplicate && rules.has(Rule.MERGE_SKIPS_DUPLICATES)) {
+            if (isDuplicate && rules.has(ProtocolRule.MERGE_SKIPS_DUPLICATES)) {
                 boolean isLasting = each.message().isPersistent() && state.isDurable();
                 (isLasting ? duplicates : transientDuplicates).add(each.id());
                 continue;
@@ -124,10 +125,10 @@ final class MergeBack {
         return want(session);
     }
 
-    private boolean isHeld(Origin origin) {
-        Dedupe dedupe = state.dedupe();
+    private boolean isHeld(PublishId origin) {
+        DedupeTables dedupe = state.dedupe();
         MessageId held = dedupe.held(origin);
-        if (held != null && (state.known().contains(held) || !rules.has(Rule.DEDUPE_COUNTS_KNOWN_ONLY))) {
+        if (held != null && (state.known().contains(held) || !rules.has(ProtocolRule.DEDUPE_COUNTS_KNOWN_ONLY))) {
             return true;
         }
         MessageId resent = dedupe.resent(origin);

@@ -2,8 +2,8 @@ package io.leveret.node.cluster.replication.core;
 
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.Origin;
-import io.leveret.node.broker.queue.LiveMessage;
+import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.core.LiveMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public record MessageCopy(
         MessageId id,
         Message message,
-        @Nullable Origin origin,
+        @Nullable PublishId origin,
         boolean isRedelivered,
         int priority,
         long expiresAtMillis) {
@@ -33,7 +33,7 @@ public record MessageCopy(
     }
 
     /** The same message with this body, and without its origin. */
-    MessageCopy withBody(byte[] body) {
+    public MessageCopy withBody(byte[] body) {
         Message other =
                 new Message(message.exchange(), message.routingKey(), message.header(), body, message.isPersistent());
         return new MessageCopy(id, other, null, isRedelivered, priority, expiresAtMillis);

@@ -1,10 +1,10 @@
 package io.leveret.node.cluster.replication.core;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.LiveMessage;
-import io.leveret.node.broker.queue.LiveMessages;
+import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.broker.queue.core.LiveMessages;
 import io.leveret.node.cluster.replication.core.ReplicaMessage.SessionId;
 import io.leveret.node.cluster.replication.core.ReplicaRecord.Event;
 import java.util.ArrayDeque;
@@ -40,7 +40,7 @@ public final class MirrorCore {
     private final ReplicaState state;
     private final LiveMessages live;
     private final ReplicaOutput output;
-    private final Rules rules;
+    private final ProtocolRules rules;
     private final Consumer<LiveMessage> released;
 
     private long hello;
@@ -81,11 +81,17 @@ public final class MirrorCore {
      * @param hello the number of the last Hello of this replica in this boot; 0 in a new boot
      */
     public MirrorCore(int self, long boot, long generation, long hello, ReplicaState state, ReplicaOutput output) {
-        this(self, boot, generation, hello, state, output, Rules.ALL);
+        this(self, boot, generation, hello, state, output, ProtocolRules.ALL);
     }
 
     MirrorCore(
-            int self, long boot, long generation, long hello, ReplicaState state, ReplicaOutput output, Rules rules) {
+            int self,
+            long boot,
+            long generation,
+            long hello,
+            ReplicaState state,
+            ReplicaOutput output,
+            ProtocolRules rules) {
         this.self = self;
         this.boot = boot;
         this.generation = generation;
@@ -124,7 +130,7 @@ public final class MirrorCore {
      * not lead.
      */
     public void placement(ReplicaSet next) {
-        if (next.epoch() < epoch && rules.has(Rule.EPOCHS_ARE_FENCED)) {
+        if (next.epoch() < epoch && rules.has(ProtocolRule.EPOCHS_ARE_FENCED)) {
             return;
         }
         state.left.placement(next);
@@ -194,7 +200,7 @@ public final class MirrorCore {
 
     /** Takes a message of the node that leads, or has led. */
     public void received(int node, ReplicaMessage.ToMirror message) {
-        if (message.epoch() < epoch && rules.has(Rule.EPOCHS_ARE_FENCED)) {
+        if (message.epoch() < epoch && rules.has(ProtocolRule.EPOCHS_ARE_FENCED)) {
             return;
         }
         if (message instanceof ReplicaMessage.Adopt adopt) {
@@ -220,7 +226,7 @@ public final class MirrorCore {
     /** Whether it answers the last Hello. */
     private boolean isMine(int node, ReplicaMessage.ToMirror message) {
         SessionId id = message.session();
-        if (!rules.has(Rule.HELLO_IS_NUMBERED)) {
+        if (!rules.has(ProtocolRule.HELLO_IS_NUMBERED)) {
             return node == leader;
         }
         return node == leader
@@ -244,12 +250,12 @@ public final class MirrorCore {
     private void adopt(ReplicaMessage.Adopt adopt) {
         begin(adopt.session());
         isStreaming = true;
-        if (rules.has(Rule.MEMBER_IS_TRUNCATED)) {
+        if (rules.has(ProtocolRule.MEMBER_IS_TRUNCATED)) {
             MessageId end = state.end();
             if (end.compareTo(adopt.point()) > 0) {
                 state.truncate(adopt.point(), released);
             }
-            if (rules.has(Rule.TRUNCATION_IS_JOURNALLED)) {
+            if (rules.has(ProtocolRule.TRUNCATION_IS_JOURNALLED)) {
                 state.journal(new ReplicaRecord.Truncated(adopt.point()), state.end(), output);
             }
         }
@@ -283,7 +289,7 @@ public final class MirrorCore {
             // They are settled. A transient one was unknown to a restart as long as it was here.
             cut(new MessageId(0, 1), MessageId.ZERO, drop.ids(), drop.ids().minus(state.transientDuplicates()));
             control();
-        } else if (message instanceof ReplicaMessage.Want want) {
+        } else if (message instanceof ReplicaMessage.MergeRequest want) {
             bring(want);
         } else if (message instanceof ReplicaMessage.Ended) {
             endSession();
@@ -333,17 +339,17 @@ public final class MirrorCore {
             return;
         }
         MessageId to = compareTo;
-        RunSet mine = state.liveIds(compareFrom, to);
-        if (mine.runCount() > Comparison.RUNS_MAX) {
-            mine = mine.part(0, Comparison.RUNS_MAX);
+        IdRangeSet mine = state.liveIds(compareFrom, to);
+        if (mine.runCount() > ReplicaDiff.RUNS_MAX) {
+            mine = mine.part(0, ReplicaDiff.RUNS_MAX);
             to = mine.last();
         }
         // An id that is known only because of a duplicate was never settled: the duplicate is the message.
-        RunSet known = state.known().within(compareFrom, to);
+        IdRangeSet known = state.known().within(compareFrom, to);
         known.removeAll(state.transientDuplicates());
         known.removeAll(state.dedupe().copies());
-        if (known.runCount() > Comparison.RUNS_MAX) {
-            known = known.part(0, Comparison.RUNS_MAX);
+        if (known.runCount() > ReplicaDiff.RUNS_MAX) {
+            known = known.part(0, ReplicaDiff.RUNS_MAX);
             to = known.last();
             mine = mine.within(compareFrom, to);
         }
@@ -357,11 +363,11 @@ public final class MirrorCore {
         showNext();
     }
 
-    private void cut(MessageId from, MessageId to, RunSet drop, RunSet known) {
+    private void cut(MessageId from, MessageId to, IdRangeSet drop, IdRangeSet known) {
         ReplicaRecord.Cut cut = new ReplicaRecord.Cut(from, to, drop, known);
         state.cut(cut, released);
         // The journal must not name ids as known that a restart forgets.
-        RunSet lasting = known.minus(state.forgottenByRestart(from, to));
+        IdRangeSet lasting = known.minus(state.forgottenByRestart(from, to));
         state.journal(new ReplicaRecord.Cut(from, to, drop, lasting), state.end(), output);
     }
 
@@ -387,7 +393,7 @@ public final class MirrorCore {
 
     // ---- merge-back
 
-    private void bring(ReplicaMessage.Want want) {
+    private void bring(ReplicaMessage.MergeRequest want) {
         if (want.ids().isEmpty()) {
             compareFrom = after(want.to());
             showNext();
@@ -411,14 +417,14 @@ public final class MirrorCore {
             next = after(held.id());
         }
         MessageId coveredTo = isFull ? wanted.get(wanted.size() - 1).id() : last;
-        RunSet covered = want.ids().within(want.ids().first(), coveredTo);
+        IdRangeSet covered = want.ids().within(want.ids().first(), coveredTo);
         output.readForMerge(want.session(), covered, wanted);
     }
 
     /** Takes the result of {@link ReplicaOutput#readForMerge}: the messages that could be read. */
-    public void bodiesRead(SessionId readFor, RunSet covered, List<MessageCopy> copies) {
+    public void bodiesRead(SessionId readFor, IdRangeSet covered, List<MessageCopy> copies) {
         if (readFor.equals(session)) {
-            output.send(leader, new ReplicaMessage.Brought(epoch, readFor, covered, copies));
+            output.send(leader, new ReplicaMessage.MergeResponse(epoch, readFor, covered, copies));
         }
     }
 
@@ -437,7 +443,8 @@ public final class MirrorCore {
         if (session == null || !isStreaming) {
             return;
         }
-        boolean isBegun = state.durableCount() >= sessionRecords || !rules.has(Rule.DISK_ANSWER_NEEDS_SESSION_ON_DISK);
+        boolean isBegun =
+                state.durableCount() >= sessionRecords || !rules.has(ProtocolRule.DISK_ANSWER_NEEDS_SESSION_ON_DISK);
         Long first = controlRecords.peekFirst();
         while (first != null && first <= state.durableCount()) {
             controlRecords.removeFirst();
@@ -455,7 +462,8 @@ public final class MirrorCore {
             answeredDurable = durable;
             answeredControls = controls;
             answeredDurableControls = durableControls;
-            output.send(leader, new ReplicaMessage.Answer(epoch, session, end, durable, controls, durableControls));
+            output.send(
+                    leader, new ReplicaMessage.ReplicationAck(epoch, session, end, durable, controls, durableControls));
         }
     }
 }

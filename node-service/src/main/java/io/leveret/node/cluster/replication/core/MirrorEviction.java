@@ -35,10 +35,10 @@ public final class MirrorEviction {
     private final long lagNanos;
     private final MirrorNodes nodes;
     private final LongSupplier clock;
-    private final Map<Integer, Evicted> evicted = new HashMap<>();
+    private final Map<Integer, EvictionState> evicted = new HashMap<>();
 
     /** For how many checks one mirror has been behind, and in how many of the last ones its node was silent. */
-    static final class Lag {
+    static final class LagState {
         /** The reads from the other mirrors' nodes at the first check. */
         private final Map<Integer, Long> othersAtFirst = new HashMap<>();
 
@@ -52,7 +52,7 @@ public final class MirrorEviction {
         /** The peak backlog time. The current one shrinks as the node works, and would cut its allowance short. */
         private long maxBacklogNanos;
 
-        private void count(MirrorNodes.Contact contact) {
+        private void count(MirrorNodes.LinkSample contact) {
             if (checks == 0 || contact.turns() != turns) {
                 silentChecks = checks > 0 && contact.reads() == reads ? silentChecks + 1 : 0;
                 checks++;
@@ -62,7 +62,7 @@ public final class MirrorEviction {
         }
     }
 
-    private static final class Evicted {
+    private static final class EvictionState {
         final long boot;
         int doublings;
         long proposedAt;
@@ -70,7 +70,7 @@ public final class MirrorEviction {
         boolean isHeard;
         long joinsAt;
 
-        Evicted(long boot) {
+        EvictionState(long boot) {
             this.boot = boot;
         }
     }
@@ -94,11 +94,11 @@ public final class MirrorEviction {
      * @param areEnough whether the queue could continue with only these of them
      */
     void onMirrorLagging(
-            int node, Lag behind, boolean hasSession, List<Integer> others, Predicate<List<Integer>> areEnough) {
+            int node, LagState behind, boolean hasSession, List<Integer> others, Predicate<List<Integer>> areEnough) {
         if (behind.initialBacklogNanos < 0) {
             behind.initialBacklogNanos = nodes.backlogNanos(node);
         }
-        MirrorNodes.Contact contact = nodes.probe(node);
+        MirrorNodes.LinkSample contact = nodes.probe(node);
         if (contact == null || contact.isBusy()) {
             behind.checks = 0;
             return;
@@ -122,10 +122,10 @@ public final class MirrorEviction {
         }
     }
 
-    private List<Integer> heardSinceFirstCheck(Lag behind, List<Integer> others) {
+    private List<Integer> heardSinceFirstCheck(LagState behind, List<Integer> others) {
         List<Integer> heard = new ArrayList<>();
         for (int each : others) {
-            MirrorNodes.Contact contact = nodes.probe(each);
+            MirrorNodes.LinkSample contact = nodes.probe(each);
             if (contact != null
                     && behind.othersAtFirst.computeIfAbsent(each, key -> contact.reads()) != contact.reads()) {
                 heard.add(each);
@@ -134,11 +134,11 @@ public final class MirrorEviction {
         return heard;
     }
 
-    private synchronized void evict(int node, MirrorNodes.Contact contact, boolean isSilent) {
+    private synchronized void evict(int node, MirrorNodes.LinkSample contact, boolean isSilent) {
         long now = clock.getAsLong();
-        Evicted last = recent(node, contact.boot(), now);
+        EvictionState last = recent(node, contact.boot(), now);
         if (last == null) {
-            last = new Evicted(contact.boot());
+            last = new EvictionState(contact.boot());
             evicted.put(node, last);
         } else if (now - last.proposedAt < backOff(0)) {
             return;
@@ -154,19 +154,19 @@ public final class MirrorEviction {
     /** Whether the mirrors on a node must not join yet. Those of idle queues lack nothing, even while it is frozen. */
     synchronized boolean isHeldBack(int node, long boot) {
         long now = clock.getAsLong();
-        Evicted last = recent(node, boot, now);
+        EvictionState last = recent(node, boot, now);
         if (last == null) {
             return false;
         }
         if (!last.isHeard) {
-            MirrorNodes.Contact contact = nodes.probe(node);
+            MirrorNodes.LinkSample contact = nodes.probe(node);
             last.isHeard = contact != null && contact.reads() != last.reads;
             last.joinsAt = now + backOff(last.doublings);
         }
         return isHeldBack(last, now);
     }
 
-    private boolean isHeldBack(Evicted last, long now) {
+    private boolean isHeldBack(EvictionState last, long now) {
         return !last.isHeard || now - last.joinsAt < 0;
     }
 
@@ -176,14 +176,14 @@ public final class MirrorEviction {
 
     /** An operator wants the node's mirrors synchronised now. */
     synchronized void endBackOff(int node) {
-        Evicted last = evicted.get(node);
+        EvictionState last = evicted.get(node);
         if (last != null) {
             last.joinsAt = clock.getAsLong();
         }
     }
 
-    private @Nullable Evicted recent(int node, long boot, long now) {
-        Evicted last = evicted.get(node);
+    private @Nullable EvictionState recent(int node, long boot, long now) {
+        EvictionState last = evicted.get(node);
         return last != null && last.boot == boot && now - last.proposedAt <= CALM_FACTOR * backOff(DOUBLINGS_MAX)
                 ? last
                 : null;

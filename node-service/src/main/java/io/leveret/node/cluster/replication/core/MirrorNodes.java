@@ -12,11 +12,11 @@ public interface MirrorNodes {
      * @param turns changes whenever the link's own event loop has handled a probe
      * @param isBusy whether the node may still be receiving or storing a large amount of data from this one
      */
-    record Contact(long boot, long reads, long turns, long roundTripNanos, boolean isBusy) {}
+    record LinkSample(long boot, long reads, long turns, long roundTripNanos, boolean isBusy) {}
 
     /** Asks the node for a sign of life. Returns null while too little is known to judge it, or it cannot be evicted. */
     @Nullable
-    Contact probe(int node);
+    LinkSample probe(int node);
 
     /** How long a slow disk needs for what this node has sent to that one. Lag up to this is not the mirror's doing. */
     default long backlogNanos(int node) {

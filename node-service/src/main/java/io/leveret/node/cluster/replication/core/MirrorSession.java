@@ -1,7 +1,7 @@
 package io.leveret.node.cluster.replication.core;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.cluster.replication.core.ReplicaMessage.SessionId;
 
 /**
@@ -52,7 +52,7 @@ public final class MirrorSession {
     /** Whether all ranges were compared. */
     boolean isCompared;
     /** Messages that the leader has, and that the mirror lacks and was not sent yet. */
-    RunSet missing = new RunSet();
+    IdRangeSet missing = new IdRangeSet();
     /** Whether messages are being read for a backfill. */
     boolean isReading;
     /** Whether the mirror is getting the messages that it lacks. With ha-sync-mode manual that needs sync_queue. */
@@ -61,10 +61,10 @@ public final class MirrorSession {
      * Messages that an abandoned replica has and the leader does not. It drops them when everything that it had is safe
      * elsewhere.
      */
-    RunSet laterDrop = new RunSet();
+    IdRangeSet laterDrop = new IdRangeSet();
 
     /** Merge-back: ids up to {@code wantedTo} whose messages the leader still needs from the mirror. */
-    RunSet wanted = new RunSet();
+    IdRangeSet wanted = new IdRangeSet();
 
     MessageId wantedTo = MessageId.ZERO;
 

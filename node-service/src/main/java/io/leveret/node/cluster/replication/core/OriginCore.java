@@ -1,8 +1,8 @@
 package io.leveret.node.cluster.replication.core;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.queue.DeadLetterSource;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,7 @@ public final class OriginCore {
 
     private final ChannelKey channel;
     private final OriginOutput output;
-    private final Rules rules;
+    private final ProtocolRules rules;
     private final long deadlineNanos;
     private final @Nullable DeadLetterSource source;
 
@@ -66,15 +66,15 @@ public final class OriginCore {
 
     /** @param deadlineNanos how long a publish may wait for its answer */
     public OriginCore(ChannelKey channel, long deadlineNanos, OriginOutput output) {
-        this(channel, deadlineNanos, output, Rules.ALL);
+        this(channel, deadlineNanos, output, ProtocolRules.ALL);
     }
 
     /** For the dead letters of a queue. They have no deadline. */
     public OriginCore(ChannelKey channel, DeadLetterSource source, OriginOutput output) {
-        this(channel, NO_DEADLINE, output, Rules.ALL, source);
+        this(channel, NO_DEADLINE, output, ProtocolRules.ALL, source);
     }
 
-    OriginCore(ChannelKey channel, long deadlineNanos, OriginOutput output, Rules rules) {
+    OriginCore(ChannelKey channel, long deadlineNanos, OriginOutput output, ProtocolRules rules) {
         this(channel, deadlineNanos, output, rules, null);
     }
 
@@ -82,7 +82,7 @@ public final class OriginCore {
             ChannelKey channel,
             long deadlineNanos,
             OriginOutput output,
-            Rules rules,
+            ProtocolRules rules,
             @Nullable DeadLetterSource source) {
         this.source = source;
         this.channel = channel;
@@ -107,7 +107,7 @@ public final class OriginCore {
     }
 
     /** Adds the acks of a transaction, by message id. Their number is one like those of publishes. */
-    public void settle(long number, RunSet ids, long nowNanos) {
+    public void settle(long number, IdRangeSet ids, long nowNanos) {
         add(number, ids, false, nowNanos);
     }
 
@@ -144,7 +144,7 @@ public final class OriginCore {
         if (leaderNode == leader && leaderEpoch == epoch && connectionNumber == connection) {
             return;
         }
-        if (!rules.has(Rule.OWN_PUBLISHES_ARE_KEPT) && leader == channel.node()) {
+        if (!rules.has(ProtocolRule.OWN_PUBLISHES_ARE_KEPT) && leader == channel.node()) {
             dropSent();
         }
         leader = leaderNode;
@@ -181,7 +181,7 @@ public final class OriginCore {
                 source == null
                         ? new OriginMessage.Open(channel, epoch, session)
                         : new OriginMessage.Open(channel, epoch, session, source.incarnation(), source.epoch()));
-        if (rules.has(Rule.RESEND_IN_ORDER)) {
+        if (rules.has(ProtocolRule.RESEND_IN_ORDER)) {
             resend();
         } else {
             for (int at = count - 1; at >= 0 && isOpen; at--) {
@@ -211,18 +211,18 @@ public final class OriginCore {
             sentFirst[slot] = epoch;
         }
         if (content instanceof Message message) {
-            long again = rules.has(Rule.RESEND_IS_FLAGGED) ? firstEpoch : 0;
+            long again = rules.has(ProtocolRule.RESEND_IS_FLAGGED) ? firstEpoch : 0;
             output.send(
                     leader,
                     new OriginMessage.Publish(channel, epoch, session, numbers[slot], numbers[head], again, message));
-        } else if (content instanceof RunSet ids) {
+        } else if (content instanceof IdRangeSet ids) {
             output.send(leader, new OriginMessage.Settle(channel, epoch, session, numbers[slot], ids));
         }
     }
 
     /** Takes an answer, or the refusal of a session. After a refusal call {@link #retry} in a while. */
     public void received(OriginMessage.ToOrigin message) {
-        if (message instanceof OriginMessage.Answered answered) {
+        if (message instanceof OriginMessage.PublishResult answered) {
             answered(answered.from(), answered.to(), answered.isConfirmed());
         } else if (message instanceof OriginMessage.NotLeader refused) {
             if (refused.session() == session && refused.epoch() == epoch) {
@@ -303,7 +303,7 @@ public final class OriginCore {
      * Tells the target that dead letters have left their source for good. A target that is not reached remembers them
      * until a later floor passes them.
      */
-    public void deadLettersSettled(MessageId floor, RunSet deadLetters) {
+    public void deadLettersSettled(MessageId floor, IdRangeSet deadLetters) {
         if (isOpen && source != null) {
             output.send(
                     leader,

@@ -1,8 +1,8 @@
 package io.leveret.node.cluster.replication.core;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.RunSet;
 
 /**
  * A message between an origin and the leader of a queue: see docs/internals/replication.md, "Origin and leader". The
@@ -61,7 +61,7 @@ public sealed interface OriginMessage {
      * every needed disk. The origin sends them again to the next leader, for which a message that is settled already
      * counts as acked.
      */
-    record Settle(ChannelKey channel, long epoch, long session, long number, RunSet ids) implements ToLeader {}
+    record Settle(ChannelKey channel, long epoch, long session, long number, IdRangeSet ids) implements ToLeader {}
 
     /** The channel publishes no more. Answered like a publish of this number. */
     record Close(ChannelKey channel, long epoch, long session, long number) implements ToLeader {}
@@ -73,11 +73,11 @@ public sealed interface OriginMessage {
      * @param floor all older messages have left it, too
      */
     record DeadLettersSettled(
-            ChannelKey channel, long epoch, long session, long source, MessageId floor, RunSet deadLetters)
+            ChannelKey channel, long epoch, long session, long source, MessageId floor, IdRangeSet deadLetters)
             implements ToLeader {}
 
     /** Answers all publishes of the channel with numbers from..to that the queue has not answered. */
-    record Answered(ChannelKey channel, long from, long to, boolean isConfirmed) implements ToOrigin {}
+    record PublishResult(ChannelKey channel, long from, long to, boolean isConfirmed) implements ToOrigin {}
 
     /**
      * This node does not lead that epoch, refuses publishes at the moment, or has no such session. The origin must open

@@ -1,11 +1,11 @@
 package io.leveret.node.cluster.replication.core;
 
 import io.leveret.node.broker.message.CodecException;
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
-import io.leveret.node.broker.message.Origin;
+import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
-import io.leveret.node.broker.message.RunSet;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +65,7 @@ public final class OriginMessageCodec {
             out.putVar(close.epoch());
             out.putVar(close.session());
             out.putVar(close.number());
-        } else if (message instanceof OriginMessage.Answered answered) {
+        } else if (message instanceof OriginMessage.PublishResult answered) {
             start(out, ANSWERED, answered.channel());
             out.putVar(answered.from());
             out.putVar(answered.to());
@@ -91,11 +91,11 @@ public final class OriginMessageCodec {
         out.putVar(publish.number());
         out.putVar(publish.floor());
         Message body = publish.message();
-        Origin name = body.origin();
+        PublishId name = body.origin();
         out.putVar(publish.firstEpoch());
         out.putByte((body.isPersistent() ? IS_PERSISTENT : 0) | (name != null ? IS_NAMED : 0));
         if (name != null) {
-            Dedupe.writeOrigin(out, name);
+            DedupeTables.writeOrigin(out, name);
         }
         out.putText(body.exchange());
         out.putText(body.routingKey());
@@ -126,7 +126,7 @@ public final class OriginMessageCodec {
             case PUBLISH -> readPublish(channel, in, sharedBody != null);
             case SETTLE -> new OriginMessage.Settle(channel, in.getVar(), in.getVar(), in.getVar(), readIds(in));
             case CLOSE -> new OriginMessage.Close(channel, in.getVar(), in.getVar(), in.getVar());
-            case ANSWERED -> new OriginMessage.Answered(channel, in.getVar(), in.getVar(), in.getFlag());
+            case ANSWERED -> new OriginMessage.PublishResult(channel, in.getVar(), in.getVar(), in.getFlag());
             case NOT_LEADER -> new OriginMessage.NotLeader(channel, in.getVar(), in.getVar());
             case LETTERS_SETTLED ->
                 new OriginMessage.DeadLettersSettled(
@@ -137,8 +137,8 @@ public final class OriginMessageCodec {
         return message;
     }
 
-    private static RunSet readIds(RecordReader in) {
-        RunSet ids = in.getRuns();
+    private static IdRangeSet readIds(RecordReader in) {
+        IdRangeSet ids = in.getRuns();
         if (ids.size() == Long.MAX_VALUE) {
             throw new CodecException("settled ids in a run that crosses epochs");
         }
@@ -155,7 +155,7 @@ public final class OriginMessageCodec {
         if ((flags & ~(IS_PERSISTENT | IS_NAMED)) != 0) {
             throw new CodecException("unknown flags " + flags);
         }
-        Origin name = (flags & IS_NAMED) != 0 ? Dedupe.readOrigin(in) : null;
+        PublishId name = (flags & IS_NAMED) != 0 ? DedupeTables.readOrigin(in) : null;
         String exchange = in.getText();
         String routingKey = in.getText();
         int headerLength = in.getInt();

@@ -1,9 +1,9 @@
 package io.leveret.node.cluster.replication.core;
 
+import io.leveret.node.broker.message.IdRangeSet;
+import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.message.RunSetBuilder;
-import io.leveret.node.broker.queue.QueueLeader;
+import io.leveret.node.broker.queue.core.QueueLeader;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -31,7 +31,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class PlannedMove {
     /** The times of a running broker. */
-    public static final Times USUAL = new Times(TimeUnit.SECONDS.toNanos(1), TimeUnit.SECONDS.toNanos(10));
+    public static final Timeouts USUAL = new Timeouts(TimeUnit.SECONDS.toNanos(1), TimeUnit.SECONDS.toNanos(10));
     /**
      * The most runs in an announcement. If there are more, it names one run for each epoch. Then some messages are
      * marked as redelivered that were not delivered.
@@ -45,13 +45,13 @@ public final class PlannedMove {
      * @param giveUpNanos how long after the beginning the leader takes the announcement back, because nobody has taken
      *     over
      */
-    public record Times(long drainNanos, long giveUpNanos) {}
+    public record Timeouts(long drainNanos, long giveUpNanos) {}
 
     private final LeaderCore core;
     private final QueueLeader queue;
     private final Runnable served;
-    private final Times times;
-    private final Rules rules;
+    private final Timeouts times;
+    private final ProtocolRules rules;
     private Phase phase = Phase.IDLE;
     private long since;
     private boolean isForGood;
@@ -69,7 +69,7 @@ public final class PlannedMove {
     }
 
     /** @param served called when {@link #mayDeliver} or {@link #mayPublish} changes */
-    PlannedMove(LeaderCore core, QueueLeader queue, Runnable served, Times times) {
+    public PlannedMove(LeaderCore core, QueueLeader queue, Runnable served, Timeouts times) {
         this.core = core;
         this.queue = queue;
         this.served = served;
@@ -100,11 +100,11 @@ public final class PlannedMove {
         return phase != Phase.IDLE;
     }
 
-    boolean mayDeliver() {
-        return phase == Phase.IDLE || (phase == Phase.ANNOUNCED && !rules.has(Rule.MOVE_STOPS_DELIVERIES));
+    public boolean mayDeliver() {
+        return phase == Phase.IDLE || (phase == Phase.ANNOUNCED && !rules.has(ProtocolRule.MOVE_STOPS_DELIVERIES));
     }
 
-    boolean mayPublish() {
+    public boolean mayPublish() {
         return phase != Phase.ANNOUNCED;
     }
 
@@ -123,7 +123,7 @@ public final class PlannedMove {
         }
         if (phase == Phase.ANNOUNCED && (!isPossible || (!isForGood && past >= times.giveUpNanos()))) {
             phase = Phase.CANCELLING;
-            takenBack = core.announceMove(false, new RunSet());
+            takenBack = core.announceMove(false, new IdRangeSet());
             served.run();
         }
         if (phase == Phase.CANCELLING && isTakenBack()) {
@@ -134,16 +134,16 @@ public final class PlannedMove {
     }
 
     private boolean isTakenBack() {
-        return !rules.has(Rule.CANCELLED_MOVE_WAITS_FOR_COMMIT)
+        return !rules.has(ProtocolRule.CANCELLED_MOVE_WAITS_FOR_COMMIT)
                 || (core.committed().compareTo(takenBack) >= 0 && core.durable().compareTo(takenBack) >= 0);
     }
 
     /** The same ids, or more ids in fewer runs. */
-    public static RunSet bounded(RunSet delivered) {
+    public static IdRangeSet bounded(IdRangeSet delivered) {
         if (delivered.runCount() <= RUNS_MAX) {
             return delivered;
         }
-        RunSetBuilder coarse = new RunSetBuilder();
+        IdRangeSetBuilder coarse = new IdRangeSetBuilder();
         int from = 0;
         for (int run = 1; run <= delivered.runCount(); run++) {
             if (run == delivered.runCount() || delivered.epoch(run) != delivered.epoch(from)) {

@@ -1,10 +1,10 @@
 package io.leveret.node.cluster.replication.core;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.LiveMessage;
-import io.leveret.node.broker.queue.LiveMessages;
-import io.leveret.node.broker.queue.QueueEvent;
+import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.broker.queue.core.LiveMessages;
+import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.cluster.replication.core.MirrorSession.Stage;
 import io.leveret.node.cluster.replication.core.ReplicaMessage.SessionId;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  * docs/internals/replication.md, "Adopt and truncate" and "Cut, compare, backfill and join". The stages are those of
  * {@link MirrorSession}.
  *
- * <p>Owned by the queue's executor. Bounds: for each mirror one range of at most {@link Comparison#RUNS_MAX} runs, {@link
+ * <p>Owned by the queue's executor. Bounds: for each mirror one range of at most {@link ReplicaDiff#RUNS_MAX} runs, {@link
  * #BACKFILLS_MAX} backfills at a time, and the ids of the messages that it lacks.
  */
 final class Reconciliation {
@@ -30,7 +30,7 @@ final class Reconciliation {
     private final LiveMessages live;
     private final InSyncSet inSync;
     private final LeaderOutput output;
-    private final Rules rules;
+    private final ProtocolRules rules;
     private final MetadataProposals metadata;
     private final MergeBack mergeBack;
     private LeaderSettings settings;
@@ -44,7 +44,7 @@ final class Reconciliation {
             LeaderSettings settings,
             LeaderOutput output,
             MetadataProposals metadata,
-            Rules rules) {
+            ProtocolRules rules) {
         this.log = log;
         this.state = log.state();
         this.live = state.queue().live();
@@ -71,10 +71,10 @@ final class Reconciliation {
         if (session == null) {
             return;
         }
-        if (!session.id.equals(message.session()) && rules.has(Rule.SESSION_NEEDS_BOOT_AND_GENERATION)) {
+        if (!session.id.equals(message.session()) && rules.has(ProtocolRule.SESSION_NEEDS_BOOT_AND_GENERATION)) {
             return;
         }
-        if (message instanceof ReplicaMessage.Answer answer) {
+        if (message instanceof ReplicaMessage.ReplicationAck answer) {
             answered(session, answer);
         } else if (message instanceof ReplicaMessage.Held held) {
             if (session.stage != Stage.MERGING) {
@@ -82,7 +82,7 @@ final class Reconciliation {
             } else if (mergeBack.survey(session, held)) {
                 beginCut(session);
             }
-        } else if (message instanceof ReplicaMessage.Brought brought && session.stage == Stage.MERGING) {
+        } else if (message instanceof ReplicaMessage.MergeResponse brought && session.stage == Stage.MERGING) {
             if (mergeBack.merge(session, brought)) {
                 beginCut(session);
             }
@@ -98,7 +98,7 @@ final class Reconciliation {
             return;
         }
         boolean isRecorded = recorded.boot() == id.boot() && recorded.generation() == id.generation();
-        if (!isRecorded && rules.has(Rule.SESSION_NEEDS_BOOT_AND_GENERATION)) {
+        if (!isRecorded && rules.has(ProtocolRule.SESSION_NEEDS_BOOT_AND_GENERATION)) {
             return;
         }
         MirrorSession former = inSync.session(node);
@@ -107,7 +107,7 @@ final class Reconciliation {
         }
         if (inSync.isAdopted(node)) {
             adopt(new MirrorSession(node, id, Stage.ADOPTED), hello);
-        } else if (recorded.isAbandoned() && rules.has(Rule.ABANDONED_IS_MERGED)) {
+        } else if (recorded.isAbandoned() && rules.has(ProtocolRule.ABANDONED_IS_MERGED)) {
             MirrorSession session = new MirrorSession(node, id, Stage.MERGING);
             session.limit = limit();
             inSync.open(session);
@@ -127,7 +127,7 @@ final class Reconciliation {
 
     private void adopt(MirrorSession session, ReplicaMessage.Hello hello) {
         MessageId point = sharedPoint(hello);
-        if (rules.has(Rule.MEMBER_IS_TRUNCATED)
+        if (rules.has(ProtocolRule.MEMBER_IS_TRUNCATED)
                 && (!state.ends().has(hello.baseEnd()) || point.compareTo(state.baseEnd()) < 0)) {
             throw new IllegalStateException("member " + session.node() + " shares events up to " + point + " and holds "
                     + hello.baseEnd() + " as committed; the leader's base ends at " + state.baseEnd());
@@ -143,7 +143,7 @@ final class Reconciliation {
     /** The mirror's last event that this leader has. */
     private MessageId sharedPoint(ReplicaMessage.Hello hello) {
         MessageId[] point = {hello.baseEnd()};
-        if (!rules.has(Rule.MEMBER_IS_TRUNCATED)) {
+        if (!rules.has(ProtocolRule.MEMBER_IS_TRUNCATED)) {
             return hello.ends().last();
         }
         hello.tail().forEachRun((fromEpoch, fromIndex, toEpoch, toIndex) -> {
@@ -176,21 +176,21 @@ final class Reconciliation {
     // ---- comparison
 
     private void compare(MirrorSession session, ReplicaMessage.Held held) {
-        Comparison compared = Comparison.of(state, held.from(), held.to(), held.live());
-        RunSet missing = compared.missing();
-        RunSet drop = compared.drop();
-        RunSet known = compared.known();
-        if (rules.has(Rule.MISSING_IS_NOT_KNOWN)) {
+        ReplicaDiff compared = ReplicaDiff.of(state, held.from(), held.to(), held.live());
+        IdRangeSet missing = compared.missing();
+        IdRangeSet drop = compared.drop();
+        IdRangeSet known = compared.known();
+        if (rules.has(ProtocolRule.MISSING_IS_NOT_KNOWN)) {
             known.removeAll(missing);
         }
         session.missing.addAll(missing);
         session.isCompared = compared.to().compareTo(session.limit) >= 0;
-        if (rules.has(Rule.JOIN_NEEDS_COMMITTED_COMPARISON)) {
+        if (rules.has(ProtocolRule.JOIN_NEEDS_COMMITTED_COMPARISON)) {
             session.joinAfter = state.end();
         }
         if (isAbandoned(session.node())) {
             session.laterDrop.addAll(drop);
-            drop = new RunSet();
+            drop = new IdRangeSet();
         }
         session.controls++;
         output.send(
@@ -220,7 +220,7 @@ final class Reconciliation {
             return;
         }
         List<LiveMessage> wanted =
-                BackfillChoice.next(live, session.missing, settings.syncBatchMessages(), settings.syncBatchBytes());
+                BackfillSelector.next(live, session.missing, settings.syncBatchMessages(), settings.syncBatchBytes());
         if (!wanted.isEmpty()) {
             session.isReading = true;
             output.readForBackfill(session, wanted);
@@ -281,7 +281,7 @@ final class Reconciliation {
 
     // ---- answers and joins
 
-    private void answered(MirrorSession session, ReplicaMessage.Answer answer) {
+    private void answered(MirrorSession session, ReplicaMessage.ReplicationAck answer) {
         session.hasAnswered = true;
         MessageId end = state.end();
         session.received = later(session.received, answer.received().min(end));
@@ -338,14 +338,14 @@ final class Reconciliation {
         if (recorded == null || !recorded.isLive() || !isReady(session)) {
             return;
         }
-        if (recorded.isAbandoned() && rules.has(Rule.ABANDONED_IS_MERGED)) {
+        if (recorded.isAbandoned() && rules.has(ProtocolRule.ABANDONED_IS_MERGED)) {
             if (isTick && log.durable().compareTo(session.joinAfter) >= 0) {
                 metadata.proposeMergeDone(node, log.epoch(), placement.version());
             }
         } else if (!session.laterDrop.isEmpty()) {
             session.controls++;
             output.send(node, new ReplicaMessage.Drop(log.epoch(), session.id, session.controls, session.laterDrop));
-            session.laterDrop = new RunSet();
+            session.laterDrop = new IdRangeSet();
         } else if (!isHeldBack.test(session)) {
             inSync.joinProposed(session);
             metadata.proposeJoin(session, log.epoch(), placement.version());
@@ -358,10 +358,10 @@ final class Reconciliation {
         boolean isCaughtUp = session.received.compareTo(later(committed, session.joinAfter)) >= 0;
         boolean isOnDisk = session.durable.compareTo(log.durable()) >= 0 && session.durableControls == session.controls;
         return session.isStreaming()
-                && (session.isComplete() || !rules.has(Rule.JOIN_NEEDS_BACKFILL))
-                && (isCutCommitted || !rules.has(Rule.JOIN_NEEDS_COMMITTED_CUT))
-                && (isCaughtUp || !rules.has(Rule.JOIN_NEEDS_ALL_RECEIVED))
-                && (isOnDisk || !rules.has(Rule.JOIN_NEEDS_FSYNC));
+                && (session.isComplete() || !rules.has(ProtocolRule.JOIN_NEEDS_BACKFILL))
+                && (isCutCommitted || !rules.has(ProtocolRule.JOIN_NEEDS_COMMITTED_CUT))
+                && (isCaughtUp || !rules.has(ProtocolRule.JOIN_NEEDS_ALL_RECEIVED))
+                && (isOnDisk || !rules.has(ProtocolRule.JOIN_NEEDS_FSYNC));
     }
 
     /**
@@ -369,7 +369,7 @@ final class Reconciliation {
      * message any more.
      */
     void thaw() {
-        Dedupe dedupe = state.dedupe();
+        DedupeTables dedupe = state.dedupe();
         if ((dedupe.frozenEpoch() == 0 && !dedupe.hasResent())
                 || !inSync.placement().isWhole()) {
             return;

@@ -1,14 +1,14 @@
 package io.leveret.node.cluster.replication.core;
 
 import io.leveret.node.broker.message.CodecException;
+import io.leveret.node.broker.message.IdRangeSet;
+import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.message.RunSetBuilder;
-import io.leveret.node.broker.queue.LiveMessage;
-import io.leveret.node.broker.queue.LiveMessages;
-import io.leveret.node.broker.queue.LiveSnapshot;
+import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.broker.queue.core.LiveMessages;
+import io.leveret.node.broker.queue.core.LiveSnapshot;
 import io.leveret.node.cluster.replication.core.ReplicaRecord.Event;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ public final class ReplicaCheckpoint {
     private static final int PIECE_BYTES = 64 << 10;
 
     private final List<byte[]> ends;
-    private final RunSet known;
+    private final IdRangeSet known;
     private final List<byte[]> dedupe;
     private final long persistentCount;
     private final boolean hasTransients;
@@ -120,11 +120,11 @@ public final class ReplicaCheckpoint {
     }
 
     /** The known ids without those of transient messages. */
-    private RunSet lasting() {
+    private IdRangeSet lasting() {
         if (!hasTransients) {
             return known;
         }
-        RunSetBuilder forgotten = new RunSetBuilder();
+        IdRangeSetBuilder forgotten = new IdRangeSetBuilder();
         live.forEach(entry -> {
             if (!entry.isPersistent()) {
                 forgotten.add(entry.id().epoch(), entry.id().index());
@@ -143,7 +143,7 @@ public final class ReplicaCheckpoint {
         ReplicaRecordCodec.write(record, each.bodiless());
         out.putVar(record.length());
         out.putBuffer(record.view());
-        RunSet learned = each.learned == null ? new RunSet() : each.learned.copy();
+        IdRangeSet learned = each.learned == null ? new IdRangeSet() : each.learned.copy();
         List<LiveMessage> removed = new ArrayList<>();
         for (LiveMessage entry : each.removed) {
             if (entry.isPersistent()) {
@@ -168,7 +168,7 @@ public final class ReplicaCheckpoint {
         }
         if (each.frozen != null) {
             out.putVar(each.frozen.epoch());
-            Dedupe.writeResent(out, each.frozen.resent());
+            DedupeTables.writeResent(out, each.frozen.resent());
             out.putRuns(each.frozen.copies());
         }
         writeEntries(out, removed);
@@ -193,7 +193,14 @@ public final class ReplicaCheckpoint {
             }
             MessageId end = in.getId();
             MessageId baseEnd = in.getId();
-            state = new ReplicaState(true, Rules.ALL, end, baseEnd, Ends.read(in), in.getRuns(), Dedupe.read(in));
+            state = new ReplicaState(
+                    true,
+                    ProtocolRules.ALL,
+                    end,
+                    baseEnd,
+                    EpochEndIndexes.read(in),
+                    in.getRuns(),
+                    DedupeTables.read(in));
             // One by one, as they were written. There may be more than an int can count.
             for (long left = in.getVar(); left > 0; left--) {
                 state.queue().live().add(ReplicaRecordCodec.readEntry(in));
@@ -247,8 +254,9 @@ public final class ReplicaCheckpoint {
         @Nullable MessageId resentBefore = (flags & HAS_RESENT_BEFORE) != 0 ? in.getId() : null;
         each.resentBefore = resentBefore;
         each.learned = (flags & HAS_LEARNED) != 0 ? in.getRuns() : null;
-        each.frozen =
-                (flags & HAS_FROZEN) != 0 ? new Dedupe.Frozen(in.getVar(), Dedupe.readResent(in), in.getRuns()) : null;
+        each.frozen = (flags & HAS_FROZEN) != 0
+                ? new DedupeTables.FreezeState(in.getVar(), DedupeTables.readResent(in), in.getRuns())
+                : null;
         each.removed = readEntries(in);
         return each;
     }

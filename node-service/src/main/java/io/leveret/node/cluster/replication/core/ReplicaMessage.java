@@ -1,7 +1,7 @@
 package io.leveret.node.cluster.replication.core;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.RunSet;
 import java.util.List;
 
 /**
@@ -52,7 +52,8 @@ public sealed interface ReplicaMessage {
      * @param baseEnd its last event that it knows to be committed
      * @param tail the events after it
      */
-    record Hello(long epoch, SessionId session, Ends ends, MessageId baseEnd, RunSet tail) implements ToLeader {}
+    record Hello(long epoch, SessionId session, EpochEndIndexes ends, MessageId baseEnd, IdRangeSet tail)
+            implements ToLeader {}
 
     /** A member keeps events up to the point and undoes the rest; the leader's events follow. */
     record Adopt(long epoch, SessionId session, MessageId point, MessageId committed) implements ToMirror {}
@@ -68,9 +69,9 @@ public sealed interface ReplicaMessage {
             SessionId session,
             MessageId end,
             MessageId committed,
-            Ends ends,
-            Dedupe dedupe,
-            RunSet transientDuplicates)
+            EpochEndIndexes ends,
+            DedupeTables dedupe,
+            IdRangeSet transientDuplicates)
             implements ToMirror {}
 
     /** Merge-back: the mirror must show what it holds up to {@code end}, before it is cut. */
@@ -81,7 +82,7 @@ public sealed interface ReplicaMessage {
             implements ToMirror {}
 
     /** The ids in from..to that are live on the mirror, and those that it knows. */
-    record Held(long epoch, SessionId session, MessageId from, MessageId to, RunSet live, RunSet known)
+    record Held(long epoch, SessionId session, MessageId from, MessageId to, IdRangeSet live, IdRangeSet known)
             implements ToLeader {}
 
     /**
@@ -90,14 +91,21 @@ public sealed interface ReplicaMessage {
      * @param control counts Compared, Backfill and Drop of the session
      */
     record Compared(
-            long epoch, SessionId session, long control, MessageId from, MessageId to, RunSet drop, RunSet known)
+            long epoch,
+            SessionId session,
+            long control,
+            MessageId from,
+            MessageId to,
+            IdRangeSet drop,
+            IdRangeSet known)
             implements ToMirror {}
 
     /** Merge-back: the leader asks for messages. Without ids, the range up to {@code to} is done. */
-    record Want(long epoch, SessionId session, MessageId to, RunSet ids) implements ToMirror {}
+    record MergeRequest(long epoch, SessionId session, MessageId to, IdRangeSet ids) implements ToMirror {}
 
     /** Merge-back: messages that the leader asked for. A covered id whose message is missing here has none. */
-    record Brought(long epoch, SessionId session, RunSet covered, List<MessageCopy> copies) implements ToLeader {}
+    record MergeResponse(long epoch, SessionId session, IdRangeSet covered, List<MessageCopy> copies)
+            implements ToLeader {}
 
     /** Messages that the mirror lacks. */
     record Backfill(long epoch, SessionId session, long control, List<MessageCopy> copies) implements ToMirror {}
@@ -105,7 +113,7 @@ public sealed interface ReplicaMessage {
     /**
      * Messages that an abandoned replica has and the leader does not. It kept them until everything was safe elsewhere.
      */
-    record Drop(long epoch, SessionId session, long control, RunSet ids) implements ToMirror {}
+    record Drop(long epoch, SessionId session, long control, IdRangeSet ids) implements ToMirror {}
 
     /**
      * The leader has ended the session, because the mirror leaves too much unanswered. The mirror has received
@@ -121,7 +129,7 @@ public sealed interface ReplicaMessage {
      * @param controls how many control messages of the session it has received
      * @param durableControls how many of them it has on disk
      */
-    record Answer(
+    record ReplicationAck(
             long epoch, SessionId session, MessageId received, MessageId durable, long controls, long durableControls)
             implements ToLeader {}
 }

@@ -64,7 +64,7 @@ public final class ReplicaMessageCodec {
         if (message instanceof ReplicaMessage.Backfill backfill) {
             return backfill.copies();
         }
-        return message instanceof ReplicaMessage.Brought brought ? brought.copies() : List.of();
+        return message instanceof ReplicaMessage.MergeResponse brought ? brought.copies() : List.of();
     }
 
     /**
@@ -125,11 +125,11 @@ public final class ReplicaMessageCodec {
             out.putId(held.to());
             out.putRuns(held.live());
             out.putRuns(held.known());
-        } else if (message instanceof ReplicaMessage.Brought brought) {
+        } else if (message instanceof ReplicaMessage.MergeResponse brought) {
             start(out, BROUGHT, brought.epoch(), brought.session());
             out.putRuns(brought.covered());
             out.putVar(brought.copies().size());
-        } else if (message instanceof ReplicaMessage.Answer answer) {
+        } else if (message instanceof ReplicaMessage.ReplicationAck answer) {
             start(out, ANSWER, answer.epoch(), answer.session());
             out.putId(answer.received());
             out.putId(answer.durable());
@@ -171,7 +171,7 @@ public final class ReplicaMessageCodec {
             out.putId(compared.to());
             out.putRuns(compared.drop());
             out.putRuns(compared.known());
-        } else if (message instanceof ReplicaMessage.Want want) {
+        } else if (message instanceof ReplicaMessage.MergeRequest want) {
             start(out, WANT, want.epoch(), want.session());
             out.putId(want.to());
             out.putRuns(want.ids());
@@ -208,22 +208,29 @@ public final class ReplicaMessageCodec {
         long epoch = in.getVar();
         SessionId session = new SessionId(in.getVar(), in.getVar(), in.getVar());
         ReplicaMessage message = switch (type) {
-            case HELLO -> new ReplicaMessage.Hello(epoch, session, Ends.read(in), in.getId(), in.getRuns());
+            case HELLO -> new ReplicaMessage.Hello(epoch, session, EpochEndIndexes.read(in), in.getId(), in.getRuns());
             case ADOPT -> new ReplicaMessage.Adopt(epoch, session, in.getId(), in.getId());
             case CUT_BEGIN ->
                 new ReplicaMessage.CutBegin(
-                        epoch, session, in.getId(), in.getId(), Ends.read(in), Dedupe.read(in), in.getRuns());
+                        epoch,
+                        session,
+                        in.getId(),
+                        in.getId(),
+                        EpochEndIndexes.read(in),
+                        DedupeTables.read(in),
+                        in.getRuns());
             case EVENTS -> new ReplicaMessage.Events(epoch, session, in.getId(), readEvents(in));
             case SURVEY -> new ReplicaMessage.Survey(epoch, session, in.getId());
             case HELD -> new ReplicaMessage.Held(epoch, session, in.getId(), in.getId(), in.getRuns(), in.getRuns());
             case COMPARED ->
                 new ReplicaMessage.Compared(
                         epoch, session, in.getVar(), in.getId(), in.getId(), in.getRuns(), in.getRuns());
-            case WANT -> new ReplicaMessage.Want(epoch, session, in.getId(), in.getRuns());
-            case BROUGHT -> new ReplicaMessage.Brought(epoch, session, in.getRuns(), readCopies(in));
+            case WANT -> new ReplicaMessage.MergeRequest(epoch, session, in.getId(), in.getRuns());
+            case BROUGHT -> new ReplicaMessage.MergeResponse(epoch, session, in.getRuns(), readCopies(in));
             case BACKFILL -> new ReplicaMessage.Backfill(epoch, session, in.getVar(), readCopies(in));
             case DROP -> new ReplicaMessage.Drop(epoch, session, in.getVar(), in.getRuns());
-            case ANSWER -> new ReplicaMessage.Answer(epoch, session, in.getId(), in.getId(), in.getVar(), in.getVar());
+            case ANSWER ->
+                new ReplicaMessage.ReplicationAck(epoch, session, in.getId(), in.getId(), in.getVar(), in.getVar());
             case ENDED -> new ReplicaMessage.Ended(epoch, session);
             default -> throw new CodecException("a replica message of type " + type);
         };

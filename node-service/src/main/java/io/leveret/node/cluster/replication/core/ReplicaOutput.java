@@ -1,7 +1,7 @@
 package io.leveret.node.cluster.replication.core;
 
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.LiveMessage;
+import io.leveret.node.broker.message.IdRangeSet;
+import io.leveret.node.broker.queue.core.LiveMessage;
 import java.util.List;
 
 /** What every replica asks of the node around it. All methods are called on the queue's executor and must not block. */
@@ -24,7 +24,7 @@ public interface ReplicaOutput {
      * Reads messages that the leader wants for a merge, and gives them to {@link MirrorCore#bodiesRead}, in this call
      * or later.
      */
-    default void readForMerge(ReplicaMessage.SessionId session, RunSet covered, List<LiveMessage> wanted) {
+    default void readForMerge(ReplicaMessage.SessionId session, IdRangeSet covered, List<LiveMessage> wanted) {
         throw new IllegalStateException("only a mirror reads messages for a merge");
     }
 }

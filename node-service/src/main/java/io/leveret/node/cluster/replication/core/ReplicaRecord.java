@@ -1,9 +1,9 @@
 package io.leveret.node.cluster.replication.core;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.Origin;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.QueueEvent;
+import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.core.QueueEvent;
 import java.util.List;
 
 /**
@@ -34,7 +34,7 @@ public sealed interface ReplicaRecord {
      * @param kept the messages that stay because they are out for delivery; a mirror that lacks one of them still has
      *     to get it. In a pair of clusters, also the ids that only the other cluster may have
      */
-    record Purged(MessageId id, QueueEvent.Purged event, RunSet kept) implements Event {}
+    record Purged(MessageId id, QueueEvent.Purged event, IdRangeSet kept) implements Event {}
 
     /**
      * A message that a lossy promotion had left behind is back in its old place.
@@ -51,13 +51,13 @@ public sealed interface ReplicaRecord {
      * Another replica knows these ids to be settled, and the leader never had them. They must not be merged from a
      * third replica.
      */
-    record SettledElsewhere(MessageId id, RunSet ids) implements Event {}
+    record SettledElsewhere(MessageId id, IdRangeSet ids) implements Event {}
 
     /**
      * Another replica has transient messages of this queue under these ids, and the leader has them under others. The
      * ids are known only as long as the leader's messages are here: a restart loses both. Not journalled.
      */
-    record TransientDuplicates(MessageId id, RunSet ids) implements Event {}
+    record TransientDuplicates(MessageId id, IdRangeSet ids) implements Event {}
 
     /**
      * The first event after a lossy promotion. From here on the dedupe tables keep every entry with an older id,
@@ -82,11 +82,11 @@ public sealed interface ReplicaRecord {
      * @param isSyncWanted whether sync_queue was asked for and is not done
      * @param delivered the messages in the queue that this leader or an earlier one has delivered; it may name more
      */
-    record MoveAnnounced(MessageId id, boolean isBegun, long since, boolean isSyncWanted, RunSet delivered)
+    record MoveAnnounced(MessageId id, boolean isBegun, long since, boolean isSyncWanted, IdRangeSet delivered)
             implements Event {}
 
     /** A publish came again whose message is in the queue. Another replica may have a duplicate of the message. */
-    record Resent(MessageId id, Origin origin, MessageId held) implements Event {}
+    record Resent(MessageId id, PublishId origin, MessageId held) implements Event {}
 
     /**
      * The channel publishes no more.
@@ -101,7 +101,7 @@ public sealed interface ReplicaRecord {
      * @param source the incarnation of the source
      * @param floor all messages of the source below this id have left it, too
      */
-    record DeadLettersSettled(MessageId id, long source, MessageId floor, RunSet deadLetters) implements Event {}
+    record DeadLettersSettled(MessageId id, long source, MessageId floor, IdRangeSet deadLetters) implements Event {}
 
     /**
      * The publishes of transient messages that the next event settles. They are in no other record, and their origins
@@ -109,7 +109,7 @@ public sealed interface ReplicaRecord {
      */
     record SettledTransients(List<Publish> publishes) implements Local {
         /** One publish; {@code isResent} when it came more than once. */
-        record Publish(Origin origin, MessageId id, boolean isResent) {}
+        record Publish(PublishId origin, MessageId id, boolean isResent) {}
     }
 
     /** All events up to the point are committed. A restart need not be able to undo them. */
@@ -124,7 +124,7 @@ public sealed interface ReplicaRecord {
      *
      * @param end the last event of the leader
      */
-    record CutBegun(MessageId end, Ends ends, Dedupe dedupe) implements Local {}
+    record CutBegun(MessageId end, EpochEndIndexes ends, DedupeTables dedupe) implements Local {}
 
     /**
      * A range of ids was compared with the leader.
@@ -132,7 +132,7 @@ public sealed interface ReplicaRecord {
      * @param drop messages that this replica has and the leader does not
      * @param known the ids of the range that the leader knows, without the messages that this replica lacks
      */
-    record Cut(MessageId from, MessageId to, RunSet drop, RunSet known) implements Local {}
+    record Cut(MessageId from, MessageId to, IdRangeSet drop, IdRangeSet known) implements Local {}
 
     /** A message arrived that this replica lacked. */
     record Backfilled(MessageCopy copy) implements Local {}

@@ -1,15 +1,15 @@
 package io.leveret.node.cluster.replication.core;
 
 import io.leveret.node.broker.message.CodecException;
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.Origin;
+import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.LiveMessage;
-import io.leveret.node.broker.queue.QueueEvent;
-import io.leveret.node.broker.queue.QueueEventCodec;
+import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.broker.queue.core.QueueEvent;
+import io.leveret.node.broker.queue.core.QueueEventCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -173,7 +173,7 @@ public final class ReplicaRecordCodec {
             out.putId(thaw.id());
         } else if (record instanceof ReplicaRecord.Resent resent) {
             out.putId(resent.id());
-            Dedupe.writeOrigin(out, resent.origin());
+            DedupeTables.writeOrigin(out, resent.origin());
             out.putId(resent.held());
         } else if (record instanceof ReplicaRecord.ChannelClosed closed) {
             out.putId(closed.id());
@@ -197,7 +197,7 @@ public final class ReplicaRecordCodec {
         } else if (record instanceof ReplicaRecord.SettledTransients settled) {
             out.putVar(settled.publishes().size());
             for (ReplicaRecord.SettledTransients.Publish each : settled.publishes()) {
-                Dedupe.writeOrigin(out, each.origin());
+                DedupeTables.writeOrigin(out, each.origin());
                 out.putId(each.id());
                 out.putByte(each.isResent() ? 1 : 0);
             }
@@ -276,7 +276,7 @@ public final class ReplicaRecordCodec {
             }
             case PURGED -> {
                 MessageId id = in.getId();
-                RunSet kept = in.getRuns();
+                IdRangeSet kept = in.getRuns();
                 if (!(QueueEventCodec.decode(in) instanceof QueueEvent.Purged purged)) {
                     throw new CodecException("not a purge");
                 }
@@ -293,12 +293,12 @@ public final class ReplicaRecordCodec {
             case SETTLED_ELSEWHERE -> new ReplicaRecord.SettledElsewhere(in.getId(), in.getRuns());
             case FREEZE -> new ReplicaRecord.Freeze(in.getId(), in.getVar());
             case THAW -> new ReplicaRecord.Thaw(in.getId());
-            case RESENT -> new ReplicaRecord.Resent(in.getId(), Dedupe.readOrigin(in), in.getId());
+            case RESENT -> new ReplicaRecord.Resent(in.getId(), DedupeTables.readOrigin(in), in.getId());
             case CLOSED ->
                 new ReplicaRecord.ChannelClosed(
                         in.getId(), new ChannelKey(in.getInt(), in.getVar(), in.getVar()), in.getFlag());
             case TRUNCATED -> new ReplicaRecord.Truncated(in.getId());
-            case CUT_BEGUN -> new ReplicaRecord.CutBegun(in.getId(), Ends.read(in), Dedupe.read(in));
+            case CUT_BEGUN -> new ReplicaRecord.CutBegun(in.getId(), EpochEndIndexes.read(in), DedupeTables.read(in));
             case CUT -> new ReplicaRecord.Cut(in.getId(), in.getId(), in.getRuns(), in.getRuns());
             case SETTLED_TRANSIENTS -> readSettledTransients(in);
             case COMMITTED -> new ReplicaRecord.Committed(in.getId());
@@ -315,7 +315,8 @@ public final class ReplicaRecordCodec {
         int count = in.getCount();
         List<ReplicaRecord.SettledTransients.Publish> publishes = new ArrayList<>(count);
         for (int at = 0; at < count; at++) {
-            publishes.add(new ReplicaRecord.SettledTransients.Publish(Dedupe.readOrigin(in), in.getId(), in.getFlag()));
+            publishes.add(
+                    new ReplicaRecord.SettledTransients.Publish(DedupeTables.readOrigin(in), in.getId(), in.getFlag()));
         }
         return new ReplicaRecord.SettledTransients(publishes);
     }
@@ -333,7 +334,7 @@ public final class ReplicaRecordCodec {
     }
 
     private static MessageCopy copy(LiveMessage entry, QueueEvent.Published event) {
-        Origin origin = event.origin();
+        PublishId origin = event.origin();
         return new MessageCopy(
                 entry.id(),
                 event.message().withOrigin(origin),
@@ -361,14 +362,14 @@ public final class ReplicaRecordCodec {
         return null;
     }
 
-    static void writeCopy(RecordWriter out, MessageCopy copy) {
+    public static void writeCopy(RecordWriter out, MessageCopy copy) {
         RecordWriter part = new RecordWriter(64 + copy.message().memoryBytes());
         write(part, new ReplicaRecord.Backfilled(copy));
         out.putVar(part.length());
         out.putBuffer(part.view());
     }
 
-    static MessageCopy readCopy(RecordReader in) {
+    public static MessageCopy readCopy(RecordReader in) {
         if (decode(in.part(in.getInt())) instanceof ReplicaRecord.Backfilled backfilled) {
             return backfilled.copy();
         }

@@ -1,10 +1,10 @@
 package io.leveret.node.cluster.replication.core;
 
 import io.leveret.node.broker.message.CodecException;
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.LiveMessage;
-import io.leveret.node.broker.queue.LiveMessages;
+import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.broker.queue.core.LiveMessages;
 import io.leveret.node.cluster.replication.core.ReplicaRecord.Event;
 import java.util.function.Consumer;
 
@@ -110,10 +110,10 @@ public final class ReplicaRecovery {
      * @return messages of the checkpoint whose records are unreadable; the replica does not know them any more, so
      *     another one can send them
      */
-    public static RunSet finish(ReplicaState state) {
+    public static IdRangeSet finish(ReplicaState state) {
         state.commit(state.end(), NOBODY, event -> {});
         LiveMessages live = state.queue().live();
-        RunSet lost = new RunSet();
+        IdRangeSet lost = new IdRangeSet();
         MessageId[] last = {MessageId.ZERO};
         live.forEach(entry -> {
             last[0] = entry.id();

@@ -1,13 +1,13 @@
 package io.leveret.node.cluster.replication.core;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.Origin;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.LiveMessage;
-import io.leveret.node.broker.queue.LiveMessages;
-import io.leveret.node.broker.queue.QueueEvent;
-import io.leveret.node.broker.queue.QueueState;
+import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.broker.queue.core.LiveMessages;
+import io.leveret.node.broker.queue.core.QueueEvent;
+import io.leveret.node.broker.queue.core.QueueState;
 import io.leveret.node.cluster.replication.core.ReplicaRecord.Event;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -52,14 +52,14 @@ public final class ReplicaState {
     private final QueueState queue = new QueueState();
     private final LiveMessages live = queue.live();
     private final boolean isDurable;
-    private final Rules rules;
-    private final RunSet known;
-    private RunSet transientDuplicates = new RunSet();
+    private final ProtocolRules rules;
+    private final IdRangeSet known;
+    private IdRangeSet transientDuplicates = new IdRangeSet();
     private final ArrayDeque<TailEvent> tail = new ArrayDeque<>();
-    private final DurableTrack disk = new DurableTrack();
-    final LeftMirrors left = new LeftMirrors();
-    private Ends ends;
-    private Dedupe dedupe;
+    private final DurabilityTracker disk = new DurabilityTracker();
+    final AutoResyncMirrors left = new AutoResyncMirrors();
+    private EpochEndIndexes ends;
+    private DedupeTables dedupe;
     private MessageId end;
     private MessageId baseEnd;
     /** Events committed since the journal was told. */
@@ -69,16 +69,29 @@ public final class ReplicaState {
 
     /** An empty replica. @param isDurable whether the queue is durable; if not, nothing of it is journalled */
     public ReplicaState(boolean isDurable) {
-        this(isDurable, Rules.ALL);
+        this(isDurable, ProtocolRules.ALL);
     }
 
-    ReplicaState(boolean isDurable, Rules rules) {
-        this(isDurable, rules, MessageId.ZERO, MessageId.ZERO, new Ends(), new RunSet(), new Dedupe());
+    ReplicaState(boolean isDurable, ProtocolRules rules) {
+        this(
+                isDurable,
+                rules,
+                MessageId.ZERO,
+                MessageId.ZERO,
+                new EpochEndIndexes(),
+                new IdRangeSet(),
+                new DedupeTables());
     }
 
     /** A state that {@link ReplicaCheckpoint} reads back and then gives its messages and its tail. */
     ReplicaState(
-            boolean isDurable, Rules rules, MessageId end, MessageId baseEnd, Ends ends, RunSet known, Dedupe dedupe) {
+            boolean isDurable,
+            ProtocolRules rules,
+            MessageId end,
+            MessageId baseEnd,
+            EpochEndIndexes ends,
+            IdRangeSet known,
+            DedupeTables dedupe) {
         this.isDurable = isDurable;
         this.rules = rules;
         this.end = end;
@@ -117,19 +130,19 @@ public final class ReplicaState {
         return disk.count();
     }
 
-    Rules rules() {
+    ProtocolRules rules() {
         return rules;
     }
 
-    RunSet known() {
+    public IdRangeSet known() {
         return known;
     }
 
-    Ends ends() {
+    EpochEndIndexes ends() {
         return ends;
     }
 
-    Dedupe dedupe() {
+    DedupeTables dedupe() {
         return dedupe;
     }
 
@@ -165,8 +178,8 @@ public final class ReplicaState {
     }
 
     /** The ids of the events in the tail. */
-    RunSet tailIds() {
-        RunSet ids = new RunSet();
+    IdRangeSet tailIds() {
+        IdRangeSet ids = new IdRangeSet();
         for (TailEvent each : tail) {
             ids.add(each.event.id());
         }
@@ -188,7 +201,7 @@ public final class ReplicaState {
      * @param endBefore the last event before the record was applied
      */
     public void journal(ReplicaRecord record, MessageId endBefore, ReplicaOutput output) {
-        if (!isDurable || !LastingRecords.isLasting(record)) {
+        if (!isDurable || !JournalRecordFilter.isLasting(record)) {
             return;
         }
         if (unrecordedCommits >= COMMITS_PER_RECORD) {
@@ -198,7 +211,7 @@ public final class ReplicaState {
         TailEvent last = tail.peekLast();
         if (last != null && !last.removed.isEmpty() && !last.isJournalled) {
             last.isJournalled = true;
-            ReplicaRecord.SettledTransients transients = LastingRecords.settledTransients(last, dedupe);
+            ReplicaRecord.SettledTransients transients = JournalRecordFilter.settledTransients(last, dedupe);
             if (transients != null) {
                 append(transients, endBefore, output);
             }
@@ -219,7 +232,7 @@ public final class ReplicaState {
             applyQueued(entry, id, queued.event());
         } else if (event instanceof ReplicaRecord.Purged purged) {
             queue.apply(purged.event(), id, entry::addRemoved);
-            RunSet lower = RunSet.range(MessageId.ZERO, id);
+            IdRangeSet lower = IdRangeSet.range(MessageId.ZERO, id);
             lower.removeAll(purged.kept());
             learn(entry, lower);
         } else if (event instanceof ReplicaRecord.Merged merged) {
@@ -228,10 +241,10 @@ public final class ReplicaState {
             learn(entry, settled.ids());
         } else if (event instanceof ReplicaRecord.TransientDuplicates duplicates) {
             learn(entry, duplicates.ids());
-            transientDuplicates.addAll(entry.learned == null ? new RunSet() : entry.learned);
+            transientDuplicates.addAll(entry.learned == null ? new IdRangeSet() : entry.learned);
         } else if (event instanceof ReplicaRecord.Resent resent) {
             noteResent(entry, resent.origin(), resent.held());
-        } else if (event instanceof ReplicaRecord.Freeze freeze && rules.has(Rule.FREEZE_STOPS_TRIMMING)) {
+        } else if (event instanceof ReplicaRecord.Freeze freeze && rules.has(ProtocolRule.FREEZE_STOPS_TRIMMING)) {
             dedupe.recallFormer(known, live::contains);
             dedupe.freeze(freeze.lossyEpoch());
         } else if (event instanceof ReplicaRecord.Thaw) {
@@ -248,7 +261,7 @@ public final class ReplicaState {
     private void applyQueued(TailEvent entry, MessageId id, QueueEvent event) {
         if (event instanceof QueueEvent.Published published) {
             live.add(LiveMessage.of(id, published));
-            Origin origin = published.origin();
+            PublishId origin = published.origin();
             if (origin != null) {
                 entry.highestBefore = dedupe.accept(origin, id.epoch(), id.index());
                 if (published.isResent()) {
@@ -266,16 +279,16 @@ public final class ReplicaState {
         }
     }
 
-    private void learnSettled(TailEvent entry, RunSet ids) {
+    private void learnSettled(TailEvent entry, IdRangeSet ids) {
         for (int run = 0; run < ids.runCount(); run++) {
             if (!known.containsRange(ids.epoch(run), ids.firstIndex(run), ids.lastIndex(run))) {
-                if (rules.has(Rule.SETTLED_MARKS_KNOWN)) {
+                if (rules.has(ProtocolRule.SETTLED_MARKS_KNOWN)) {
                     learn(entry, ids);
                 }
                 return;
             }
         }
-        if (!rules.has(Rule.DEDUPE_REMEMBERS_SETTLED)) {
+        if (!rules.has(ProtocolRule.DEDUPE_REMEMBERS_SETTLED)) {
             for (LiveMessage each : entry.removed) {
                 Message message = each.message();
                 if (message != null && message.origin() != null) {
@@ -287,25 +300,25 @@ public final class ReplicaState {
 
     private void applyMerged(TailEvent entry, ReplicaRecord.Merged merged) {
         MessageCopy copy = merged.copy();
-        if (!merged.isFromActive() && known.contains(copy.id()) && rules.has(Rule.MERGE_SKIPS_KNOWN)) {
+        if (!merged.isFromActive() && known.contains(copy.id()) && rules.has(ProtocolRule.MERGE_SKIPS_KNOWN)) {
             return;
         }
         entry.isMergedIn = live.add(copy.entry(true));
-        learn(entry, RunSet.of(copy.id()));
-        Origin origin = copy.origin();
+        learn(entry, IdRangeSet.of(copy.id()));
+        PublishId origin = copy.origin();
         entry.isOriginAdded = origin != null && dedupe.addMerged(origin, copy.id(), known);
     }
 
-    private void learn(TailEvent entry, RunSet ids) {
-        RunSet fresh = ids.minus(known);
+    private void learn(TailEvent entry, IdRangeSet ids) {
+        IdRangeSet fresh = ids.minus(known);
         if (!fresh.isEmpty()) {
             known.addAll(fresh);
             entry.learned = fresh;
         }
     }
 
-    private void noteResent(TailEvent entry, Origin origin, MessageId held) {
-        if (rules.has(Rule.RESENT_IS_REMEMBERED)) {
+    private void noteResent(TailEvent entry, PublishId origin, MessageId held) {
+        if (rules.has(ProtocolRule.RESENT_IS_REMEMBERED)) {
             entry.resentBefore = dedupe.noteResent(origin, held);
             entry.hasResent = true;
         }
@@ -346,8 +359,8 @@ public final class ReplicaState {
      * The dedupe tables for a replica that is cut. They are without what the tail makes a replica forget: the tail
      * becomes base there, so that the replica never hears of its commit.
      */
-    Dedupe dedupeForCut() {
-        Dedupe copy = dedupe.copy();
+    DedupeTables dedupeForCut() {
+        DedupeTables copy = dedupe.copy();
         tail.forEach(each -> each.forgetIn(copy));
         return copy;
     }
@@ -377,7 +390,7 @@ public final class ReplicaState {
         if (entry.event instanceof ReplicaRecord.Queued queued
                 && queued.event() instanceof QueueEvent.Published published) {
             release(live.remove(id), released);
-            if (published.origin() != null && rules.has(Rule.DEDUPE_ROLLS_BACK)) {
+            if (published.origin() != null && rules.has(ProtocolRule.DEDUPE_ROLLS_BACK)) {
                 dedupe.takeBack(published.origin(), entry.highestBefore);
             }
             undoResent(entry, published.origin());
@@ -395,7 +408,7 @@ public final class ReplicaState {
                 && settled.why() == QueueEvent.Reason.DUPLICATE) {
             dedupe.copies().removeAll(settled.ids());
         }
-        if (rules.has(Rule.TRUNCATION_UNDOES_SETTLES)) {
+        if (rules.has(ProtocolRule.TRUNCATION_UNDOES_SETTLES)) {
             entry.removed.forEach(live::add);
         }
         if (entry.learned != null) {
@@ -405,7 +418,7 @@ public final class ReplicaState {
         known.remove(id);
     }
 
-    private void undoResent(TailEvent entry, @Nullable Origin origin) {
+    private void undoResent(TailEvent entry, @Nullable PublishId origin) {
         if (entry.hasResent && origin != null) {
             dedupe.unnoteResent(origin, entry.resentBefore);
         }
@@ -434,7 +447,7 @@ public final class ReplicaState {
         tail.clear();
         unrecordedCommits = 0;
         ends = cut.ends().copy();
-        Dedupe before = dedupe;
+        DedupeTables before = dedupe;
         dedupe = cut.dedupe().copy();
         dedupe.keepFormer(before, live::contains);
         end = cut.end();
@@ -446,7 +459,7 @@ public final class ReplicaState {
     void cut(ReplicaRecord.Cut cut, Consumer<LiveMessage> released) {
         live.removeAll(cut.drop(), released);
         if (cut.from().compareTo(cut.to()) <= 0) {
-            known.removeAll(RunSet.range(cut.from(), cut.to()));
+            known.removeAll(IdRangeSet.range(cut.from(), cut.to()));
             known.addAll(liveIds(cut.from(), cut.to()));
         }
         known.addAll(cut.known());
@@ -459,7 +472,7 @@ public final class ReplicaState {
      * @return false if the message is settled for good, and not needed
      */
     public boolean backfill(MessageCopy copy) {
-        if (!known.contains(copy.id()) || !rules.has(Rule.BACKFILL_SKIPS_KNOWN)) {
+        if (!known.contains(copy.id()) || !rules.has(ProtocolRule.BACKFILL_SKIPS_KNOWN)) {
             known.add(copy.id());
             return live.add(copy.entry(false));
         }
@@ -473,18 +486,18 @@ public final class ReplicaState {
     }
 
     /** The ids from..to that are live. */
-    RunSet liveIds(MessageId from, MessageId to) {
+    public IdRangeSet liveIds(MessageId from, MessageId to) {
         return live.runs(from, to);
     }
 
     /** Ids that are known only as long as this replica holds a transient duplicate of them. */
-    RunSet transientDuplicates() {
+    IdRangeSet transientDuplicates() {
         return transientDuplicates;
     }
 
     /** The ids from..to that a restart forgets: live transient messages, and ids known only by duplicates of them. */
-    RunSet forgottenByRestart(MessageId from, MessageId to) {
-        RunSet ids = transientDuplicates.within(from, to);
+    IdRangeSet forgottenByRestart(MessageId from, MessageId to) {
+        IdRangeSet ids = transientDuplicates.within(from, to);
         if (live.persistentCount() < live.count()) {
             live.forEach(entry -> {
                 boolean isInside = entry.id().compareTo(from) >= 0 && entry.id().compareTo(to) <= 0;
@@ -497,7 +510,7 @@ public final class ReplicaState {
     }
 
     /** Takes over the leader's ids that are known only by a transient duplicate. */
-    void transientDuplicates(RunSet ofLeader) {
+    void transientDuplicates(IdRangeSet ofLeader) {
         transientDuplicates = ofLeader;
     }
 }

@@ -1,10 +1,10 @@
 package io.leveret.node.cluster.replication.core;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.LiveMessage;
-import io.leveret.node.broker.queue.QueueEvent;
+import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.broker.queue.core.QueueEvent;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
@@ -16,23 +16,23 @@ public final class TailEvent {
     private static final byte[] NONE = new byte[0];
 
     /** During recovery it is without the header and body of its message. */
-    ReplicaRecord.Event event;
+    public ReplicaRecord.Event event;
     /** The messages that the event took out of the queue. Undoing it puts them back. */
     public List<LiveMessage> removed = List.of();
     /** The ids that became known by the event, without the event's own. */
     @Nullable
-    RunSet learned;
-    /** Published: the result of {@link Dedupe#accept}. */
+    IdRangeSet learned;
+    /** Published: the result of {@link DedupeTables#accept}. */
     long highestBefore;
-    /** What {@link Dedupe#noteResent} replaced, if {@code hasResent}. */
+    /** What {@link DedupeTables#noteResent} replaced, if {@code hasResent}. */
     @Nullable
     MessageId resentBefore;
 
     boolean hasResent;
     /** Thaw: the freeze that it ended. */
-    Dedupe.@Nullable Frozen frozen;
+    DedupeTables.@Nullable FreezeState frozen;
     /** Merged: whether the message was added to the queue, and its origin to the dedupe tables. */
-    boolean isMergedIn;
+    public boolean isMergedIn;
 
     boolean isOriginAdded;
     /** Whether the publishes of the transient messages that it settled are journalled. */
@@ -79,7 +79,7 @@ public final class TailEvent {
     }
 
     /** Removes from the dedupe tables what the replica may forget when the event is committed. */
-    void forgetIn(Dedupe dedupe) {
+    void forgetIn(DedupeTables dedupe) {
         if (event instanceof ReplicaRecord.Queued queued) {
             if (queued.event() instanceof QueueEvent.Published published && published.origin() != null) {
                 dedupe.trim(published.origin(), published.floor());

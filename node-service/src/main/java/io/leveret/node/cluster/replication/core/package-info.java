@@ -7,8 +7,8 @@
  * io.leveret.node.cluster.replication.core.ReplicaState} (the result of all changes), {@link
  * io.leveret.node.cluster.replication.core.LeaderCore} and {@link io.leveret.node.cluster.replication.core.MirrorCore}
  * (the two roles of a replica), {@link io.leveret.node.cluster.replication.core.OriginCore} (the publisher's side),
- * then the parts of the leader: {@code LeaderLog}, {@code PublishDedupe}, {@code InSyncSet}, {@code Reconciliation},
- * {@code MergeBack}, {@code PlannedMove} and {@code ServedQueue}.
+ * then the parts of the leader: {@code LeaderLog}, {@code PublishDeduplicator}, {@code InSyncSet}, {@code Reconciliation},
+ * {@code MergeBack}, {@code PlannedMove} and {@code LeaderDriver}.
  */
 @NullMarked
 package io.leveret.node.cluster.replication.core;

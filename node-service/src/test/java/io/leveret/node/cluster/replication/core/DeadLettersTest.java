@@ -2,10 +2,10 @@ package io.leveret.node.cluster.replication.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.Origin;
-import io.leveret.node.broker.message.RunSet;
+import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.DeadLetterSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,11 +22,11 @@ class DeadLettersTest {
     private static final ChannelKey FIRST = new ChannelKey(9, 1, 50);
     private static final ChannelKey SECOND = new ChannelKey(3, 1, 51);
 
-    private final LeaderFixture target = new LeaderFixture(LeaderFixture.settings(1), Rules.ALL);
+    private final LeaderFixture target = new LeaderFixture(LeaderFixture.settings(1), ProtocolRules.ALL);
 
     private static Message deadLetter(long epoch, long index) {
         return new Message("x", "q", new byte[2], new byte[1], true)
-                .withOrigin(Origin.ofDeadLetter(SOURCE, new MessageId(epoch, index)));
+                .withOrigin(PublishId.ofDeadLetter(SOURCE, new MessageId(epoch, index)));
     }
 
     private void open(ChannelKey channel, long session, long sourceEpoch) {
@@ -37,7 +37,7 @@ class DeadLettersTest {
         target.core.received(new OriginMessage.Publish(channel, 5, session, number, number, 0, deadLetter));
     }
 
-    private void settled(ChannelKey channel, long session, MessageId floor, RunSet deadLetters) {
+    private void settled(ChannelKey channel, long session, MessageId floor, IdRangeSet deadLetters) {
         target.core.received(new OriginMessage.DeadLettersSettled(channel, 5, session, SOURCE, floor, deadLetters));
         target.fsync();
     }
@@ -85,7 +85,7 @@ class DeadLettersTest {
         assertThat(count())
                 .as("the first was consumed here, so the copy is not accepted")
                 .isZero();
-        settled(FIRST, 1, MessageId.ZERO, RunSet.of(new MessageId(4, 1)));
+        settled(FIRST, 1, MessageId.ZERO, IdRangeSet.of(new MessageId(4, 1)));
         assertThat(target.state.dedupe().deadLetterSources()).isEmpty();
         assertThat(target.state.dedupe().channelCount()).isZero();
     }
@@ -97,11 +97,11 @@ class DeadLettersTest {
         send(FIRST, 1, 2, deadLetter(4, 1));
         send(FIRST, 1, 3, deadLetter(4, 2));
         send(FIRST, 1, 4, deadLetter(4, 3));
-        settled(FIRST, 1, new MessageId(4, 2), RunSet.of(new MessageId(4, 3)));
-        assertThat(target.state.dedupe().held(Origin.ofDeadLetter(SOURCE, new MessageId(4, 2))))
+        settled(FIRST, 1, new MessageId(4, 2), IdRangeSet.of(new MessageId(4, 3)));
+        assertThat(target.state.dedupe().held(PublishId.ofDeadLetter(SOURCE, new MessageId(4, 2))))
                 .isNotNull();
         for (MessageId gone : List.of(new MessageId(3, 9), new MessageId(4, 1), new MessageId(4, 3))) {
-            assertThat(target.state.dedupe().held(Origin.ofDeadLetter(SOURCE, gone)))
+            assertThat(target.state.dedupe().held(PublishId.ofDeadLetter(SOURCE, gone)))
                     .isNull();
         }
     }
@@ -112,7 +112,7 @@ class DeadLettersTest {
         send(FIRST, 1, 1, deadLetter(4, 1));
         open(SECOND, 1, 6);
         send(SECOND, 1, 1, deadLetter(4, 1));
-        settled(SECOND, 1, MessageId.ZERO, RunSet.of(new MessageId(4, 1)));
+        settled(SECOND, 1, MessageId.ZERO, IdRangeSet.of(new MessageId(4, 1)));
         target.taken();
         send(FIRST, 1, 1, deadLetter(4, 1));
         open(FIRST, 2, 4);
@@ -136,7 +136,8 @@ class DeadLettersTest {
 
     @Test
     void aDeletedSourceIsForgottenEvenIfAllItsDeadLettersAreSettled() {
-        LeaderLog log = new LeaderLog(target.state, new InSyncSet(1, target.placement, Rules.ALL), target, Rules.ALL);
+        LeaderLog log = new LeaderLog(
+                target.state, new InSyncSet(1, target.placement, ProtocolRules.ALL), target, ProtocolRules.ALL);
         DeadLetterSources sources = new DeadLetterSources(log, target);
         Map<ChannelKey, OriginChannel> origins = new HashMap<>();
         assertThat(sources.admit(new OriginMessage.Open(FIRST, 5, 1, SOURCE, 4), origins))
@@ -150,17 +151,17 @@ class DeadLettersTest {
 
     @Test
     void aFreezeKeepsOlderDeadLetters() {
-        Dedupe dedupe = new Dedupe();
-        Origin deadLetter = Origin.ofDeadLetter(SOURCE, new MessageId(4, 1));
+        DedupeTables dedupe = new DedupeTables();
+        PublishId deadLetter = PublishId.ofDeadLetter(SOURCE, new MessageId(4, 1));
         dedupe.accept(deadLetter, 5, 1);
-        dedupe.accept(Origin.ofDeadLetter(SOURCE, new MessageId(4, 2)), 9, 1);
+        dedupe.accept(PublishId.ofDeadLetter(SOURCE, new MessageId(4, 2)), 9, 1);
         dedupe.freeze(8);
-        dedupe.forgetDeadLetters(SOURCE, new MessageId(4, 3), new RunSet());
+        dedupe.forgetDeadLetters(SOURCE, new MessageId(4, 3), new IdRangeSet());
         assertThat(dedupe.held(deadLetter)).isEqualTo(new MessageId(5, 1));
-        assertThat(dedupe.held(Origin.ofDeadLetter(SOURCE, new MessageId(4, 2))))
+        assertThat(dedupe.held(PublishId.ofDeadLetter(SOURCE, new MessageId(4, 2))))
                 .isNull();
         dedupe.thaw();
-        dedupe.forgetDeadLetters(SOURCE, new MessageId(4, 3), new RunSet());
+        dedupe.forgetDeadLetters(SOURCE, new MessageId(4, 3), new IdRangeSet());
         assertThat(dedupe.channelCount()).isZero();
     }
 
@@ -188,16 +189,16 @@ class DeadLettersTest {
         });
         origin.publish(1, deadLetter(4, 1), 0);
         origin.tick(Long.MAX_VALUE / 4);
-        origin.deadLettersSettled(MessageId.ZERO, RunSet.of(new MessageId(4, 1)));
+        origin.deadLettersSettled(MessageId.ZERO, IdRangeSet.of(new MessageId(4, 1)));
         assertThat(log).isEmpty();
         origin.leader(2, 5, 1);
-        origin.deadLettersSettled(MessageId.ZERO, RunSet.of(new MessageId(4, 1)));
+        origin.deadLettersSettled(MessageId.ZERO, IdRangeSet.of(new MessageId(4, 1)));
         assertThat(log).containsExactly("open 77 4", "Publish", "DeadLettersSettled");
         origin.close();
         origin.leader(3, 6, 1);
         assertThat(log.subList(3, log.size())).containsExactly("Close", "open 77 4", "Close");
         assertThat(origin.unanswered()).isZero();
-        origin.received(new OriginMessage.Answered(FIRST, 1, 2, true));
+        origin.received(new OriginMessage.PublishResult(FIRST, 1, 2, true));
         assertThat(log).endsWith("finished").doesNotContain("answered 1");
     }
 }

@@ -1,9 +1,11 @@
 package io.leveret.node.cluster.replication.core;
 
+import io.leveret.node.cluster.replication.core.copy.VhostReplicator;
 import java.util.Set;
 
 /** Definitions that are always equal in both clusters. */
-public record FixedDefinitions(Set<String> queues, Set<String> deadLettering) implements VhostCopy.Definitions {
+public record FixedDefinitions(Set<String> queues, Set<String> deadLettering)
+        implements VhostReplicator.DefinitionState {
     @Override
     public boolean isBlocked(String queue) {
         return false;

@@ -2,12 +2,15 @@ package io.leveret.node.cluster.replication.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.Origin;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.LiveMessage;
-import io.leveret.node.broker.queue.QueueEvent;
+import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.broker.queue.core.QueueEvent;
+import io.leveret.node.cluster.replication.core.copy.QueueCopyResponse;
+import io.leveret.node.cluster.replication.core.copy.QueueCopySource;
+import io.leveret.node.cluster.replication.core.copy.QueueMode;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,7 +19,7 @@ class LeaderCoreTest {
     private static final LeaderSettings SETTINGS = LeaderFixture.settings(1);
 
     private static LeaderFixture leader(Integer... inSync) {
-        return new LeaderFixture(SETTINGS, Rules.ALL, inSync);
+        return new LeaderFixture(SETTINGS, ProtocolRules.ALL, inSync);
     }
 
     @Test
@@ -35,21 +38,22 @@ class LeaderCoreTest {
 
     @Test
     void aPassiveCopyWaitsForTheMergeOfAnAbandonedReplicaButNotForItsManualSync() {
-        LeaderFixture it = new LeaderFixture(LeaderFixture.manualSync(), Rules.ALL);
+        LeaderFixture it = new LeaderFixture(LeaderFixture.manualSync(), ProtocolRules.ALL);
         it.publish(1, false);
         List<ReplicaSet.Replica> replicas =
                 List.of(it.placement.replica(1), new ReplicaSet.Replica(2, 1, true, 1, false, true));
         it.apply(new ReplicaSet(1, 5, 1, 2, true, 5, replicas, it.placement.boots()));
-        RunSet lost = RunSet.range(4, 1, 1);
-        CopyAnswer.Held copy = new CopyAnswer.Held(MessageId.ZERO, lost.last(), lost, true, QueueMode.PASSIVE);
+        IdRangeSet lost = IdRangeSet.range(4, 1, 1);
+        QueueCopyResponse.LiveIds copy =
+                new QueueCopyResponse.LiveIds(MessageId.ZERO, lost.last(), lost, true, QueueMode.PASSIVE);
         it.hello(2, 1, MessageId.ZERO);
-        assertThat(new CopyFeed(it.core.log()).compare(copy)).isInstanceOf(CopyAnswer.Refused.class);
+        assertThat(new QueueCopySource(it.core.log()).compare(copy)).isInstanceOf(QueueCopyResponse.Refused.class);
 
         it.heldNothing(2, 1, it.state.end());
 
-        assertThat(new CopyFeed(it.core.log()).compare(copy))
+        assertThat(new QueueCopySource(it.core.log()).compare(copy))
                 .isInstanceOfSatisfying(
-                        CopyAnswer.Compared.class,
+                        QueueCopyResponse.Compared.class,
                         each -> assertThat(each.unknown()).isEqualTo(lost));
     }
 
@@ -83,14 +87,14 @@ class LeaderCoreTest {
         it.publish(1, false);
         it.answer(2, 1, 1, 0, 0, 0);
         it.taken();
-        it.settle(2, RunSet.range(5, 1, 1));
+        it.settle(2, IdRangeSet.range(5, 1, 1));
         it.answer(2, 1, 2, 1, 0, 0);
         it.fsync();
         assertThat(it.taken()).doesNotContain("ack 2..2");
         it.answer(2, 1, 2, 2, 0, 0);
         assertThat(it.taken()).containsExactly("ack 2..2");
         assertThat(it.state.queue().live().count()).isZero();
-        it.settle(3, RunSet.range(5, 1, 1));
+        it.settle(3, IdRangeSet.range(5, 1, 1));
         it.core.advance();
         assertThat(it.taken()).as("the message is settled already").containsExactly("ack 3..3");
     }
@@ -101,16 +105,16 @@ class LeaderCoreTest {
         it.publish(1, false);
         it.fsync();
         it.taken();
-        it.settle(2, RunSet.range(4, 7, 7));
+        it.settle(2, IdRangeSet.range(4, 7, 7));
         assertThat(it.taken()).containsExactly("nack 2..2");
-        it.settle(3, new RunSet());
+        it.settle(3, new IdRangeSet());
         it.core.advance();
         assertThat(it.taken()).containsExactly("ack 3..3");
     }
 
     @Test
     void withTooFewMembersPublishesAreRefused() {
-        LeaderFixture it = new LeaderFixture(LeaderFixture.settings(2), Rules.ALL);
+        LeaderFixture it = new LeaderFixture(LeaderFixture.settings(2), ProtocolRules.ALL);
         it.publish(1, true);
         it.fsync();
         assertThat(it.taken()).containsExactly("nack 1..1");
@@ -122,7 +126,7 @@ class LeaderCoreTest {
 
     @Test
     void aQuorumQueueConfirmsATransientMessageOnlyAfterTheFsync() {
-        LeaderFixture it = new LeaderFixture(quorumOf(1), Rules.ALL);
+        LeaderFixture it = new LeaderFixture(quorumOf(1), ProtocolRules.ALL);
         it.publish(1, false);
         it.core.advance();
         assertThat(it.taken()).isEmpty();
@@ -132,7 +136,7 @@ class LeaderCoreTest {
 
     @Test
     void aQuorumQueueGoesOnWhileTheNewReplicasOfAGrownClusterCatchUp() {
-        LeaderFixture it = new LeaderFixture(quorumOf(1), Rules.ALL);
+        LeaderFixture it = new LeaderFixture(quorumOf(1), ProtocolRules.ALL);
         it.core.configure(quorumOf(2));
         it.publish(1, true);
         it.fsync();
@@ -342,7 +346,9 @@ class LeaderCoreTest {
     @Test
     void aJoinWaitsForTheCommitOfTheComparedState() {
         for (boolean isRuleThere : new boolean[] {true, false}) {
-            Rules rules = isRuleThere ? Rules.ALL : Rules.allBut(Rule.JOIN_NEEDS_COMMITTED_COMPARISON);
+            ProtocolRules rules = isRuleThere
+                    ? ProtocolRules.ALL
+                    : ProtocolRules.allBut(ProtocolRule.JOIN_NEEDS_COMMITTED_COMPARISON);
             LeaderFixture it = new LeaderFixture(SETTINGS, rules, 2);
             it.hello(2, 1, MessageId.ZERO);
             it.publish(1, true);
@@ -397,12 +403,12 @@ class LeaderCoreTest {
         Message message = new Message("x", "q", new byte[2], new byte[10], true);
         return new LeaderFixture(
                 LeaderFixture.manualSync(),
-                Rules.ALL,
+                ProtocolRules.ALL,
                 List.of(
                         new ReplicaRecord.Queued(
                                 new MessageId(4, 1),
-                                new QueueEvent.Published(message, new Origin(9, 1, 1, 1), 1, false)),
-                        new ReplicaRecord.MoveAnnounced(new MessageId(4, 2), true, 4, isSyncWanted, new RunSet())),
+                                new QueueEvent.Published(message, new PublishId(9, 1, 1, 1), 1, false)),
+                        new ReplicaRecord.MoveAnnounced(new MessageId(4, 2), true, 4, isSyncWanted, new IdRangeSet())),
                 2);
     }
 
@@ -425,7 +431,7 @@ class LeaderCoreTest {
 
     @Test
     void aBackfillIsBoundedByAllBytesOfItsMessages() {
-        LeaderFixture it = new LeaderFixture(new LeaderSettings(1, false, true, 100, 1 << 20, 1), Rules.ALL, 2);
+        LeaderFixture it = new LeaderFixture(new LeaderSettings(1, false, true, 100, 1 << 20, 1), ProtocolRules.ALL, 2);
         for (int number = 1; number <= 5; number++) {
             Message message = new Message("x", "q", new byte[400_000], new byte[0], true);
             it.core.received(new OriginMessage.Publish(LeaderFixture.CHANNEL, 5, 1, number, 1, 0, message));

@@ -1,12 +1,12 @@
 package io.leveret.node.cluster.replication.core;
 
+import io.leveret.node.broker.message.IdRangeSet;
+import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.Origin;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.message.RunSetBuilder;
-import io.leveret.node.broker.queue.LiveMessage;
-import io.leveret.node.broker.queue.QueueEvent;
+import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.cluster.replication.core.ReplicaMessage.SessionId;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -34,7 +34,7 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
     ReplicaSet placement;
     private long appended;
 
-    LeaderFixture(LeaderSettings settings, Rules rules, Integer... inSync) {
+    LeaderFixture(LeaderSettings settings, ProtocolRules rules, Integer... inSync) {
         this(settings, rules, List.of(), inSync);
     }
 
@@ -43,12 +43,17 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
      *
      * @param inherited the events of earlier epochs that the replica has
      */
-    LeaderFixture(LeaderSettings settings, Rules rules, List<ReplicaRecord.Event> inherited, Integer... inSync) {
+    LeaderFixture(
+            LeaderSettings settings, ProtocolRules rules, List<ReplicaRecord.Event> inherited, Integer... inSync) {
         this(settings, rules, inherited, 5, inSync);
     }
 
     private LeaderFixture(
-            LeaderSettings settings, Rules rules, List<ReplicaRecord.Event> inherited, long epoch, Integer... inSync) {
+            LeaderSettings settings,
+            ProtocolRules rules,
+            List<ReplicaRecord.Event> inherited,
+            long epoch,
+            Integer... inSync) {
         inherited.forEach(state::apply);
         placement = new ReplicaSet(
                 1,
@@ -69,7 +74,7 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
 
     /** The leader of a new queue without mirrors. */
     static LeaderFixture first() {
-        return new LeaderFixture(settings(1), Rules.ALL, List.of(), 1L, new Integer[0]);
+        return new LeaderFixture(settings(1), ProtocolRules.ALL, List.of(), 1L, new Integer[0]);
     }
 
     static LeaderSettings manualSync() {
@@ -86,7 +91,7 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
         return all;
     }
 
-    void settle(long number, RunSet ids) {
+    void settle(long number, IdRangeSet ids) {
         core.received(new OriginMessage.Settle(CHANNEL, 5, 1, number, ids));
     }
 
@@ -96,7 +101,7 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
     }
 
     MessageId settle(long index) {
-        return core.append(new QueueEvent.Settled(RunSet.range(5, index, index), QueueEvent.Reason.ACKED));
+        return core.append(new QueueEvent.Settled(IdRangeSet.range(5, index, index), QueueEvent.Reason.ACKED));
     }
 
     void fsync() {
@@ -105,11 +110,11 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
     }
 
     void hello(int node, long number, MessageId baseEnd) {
-        Ends ends = new Ends();
+        EpochEndIndexes ends = new EpochEndIndexes();
         if (baseEnd.index() > 0) {
             ends.set(baseEnd.epoch(), baseEnd.index());
         }
-        core.received(node, new ReplicaMessage.Hello(5, session(number), ends, baseEnd, new RunSet()));
+        core.received(node, new ReplicaMessage.Hello(5, session(number), ends, baseEnd, new IdRangeSet()));
     }
 
     static SessionId session(long hello) {
@@ -119,7 +124,7 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
     void answer(int node, long hello, long received, long durable, long controls, long durableControls) {
         core.received(
                 node,
-                new ReplicaMessage.Answer(
+                new ReplicaMessage.ReplicationAck(
                         5,
                         session(hello),
                         new MessageId(received == 0 ? 0 : 5, received),
@@ -131,7 +136,9 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
 
     /** The mirror reports that it holds nothing. */
     void heldNothing(int node, long hello, MessageId to) {
-        core.received(node, new ReplicaMessage.Held(5, session(hello), MessageId.ZERO, to, new RunSet(), new RunSet()));
+        core.received(
+                node,
+                new ReplicaMessage.Held(5, session(hello), MessageId.ZERO, to, new IdRangeSet(), new IdRangeSet()));
         core.advance();
     }
 
@@ -170,9 +177,9 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
     }
 
     @Override
-    public void settle(RunSet ids) {
-        RunSet held = state.queue().live().runs();
-        RunSetBuilder gone = new RunSetBuilder();
+    public void settle(IdRangeSet ids) {
+        IdRangeSet held = state.queue().live().runs();
+        IdRangeSetBuilder gone = new IdRangeSetBuilder();
         for (int run = 0; run < ids.runCount(); run++) {
             for (long index = ids.firstIndex(run); index <= ids.lastIndex(run); index++) {
                 if (held.contains(new MessageId(ids.epoch(run), index))) {
@@ -186,7 +193,7 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
     }
 
     @Override
-    public @Nullable MessageId accept(Message message, @Nullable Origin origin, long floor, boolean isResent) {
+    public @Nullable MessageId accept(Message message, @Nullable PublishId origin, long floor, boolean isResent) {
         return core.append(new QueueEvent.Published(message, origin, floor, isResent));
     }
 

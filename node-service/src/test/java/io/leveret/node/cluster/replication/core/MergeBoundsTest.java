@@ -2,12 +2,12 @@ package io.leveret.node.cluster.replication.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.Origin;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.LiveMessage;
-import io.leveret.node.broker.queue.QueueEvent;
+import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.broker.queue.core.QueueEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +23,7 @@ class MergeBoundsTest {
 
     private static final class Merged implements ReplicaOutput {
         final List<List<MessageId>> reads = new ArrayList<>();
-        RunSet covered = new RunSet();
+        IdRangeSet covered = new IdRangeSet();
 
         @Override
         public void append(ReplicaRecord record) {}
@@ -35,7 +35,7 @@ class MergeBoundsTest {
         public void send(int node, ReplicaMessage message) {}
 
         @Override
-        public void readForMerge(ReplicaMessage.SessionId session, RunSet part, List<LiveMessage> wanted) {
+        public void readForMerge(ReplicaMessage.SessionId session, IdRangeSet part, List<LiveMessage> wanted) {
             reads.add(wanted.stream().map(LiveMessage::id).toList());
             covered = part;
         }
@@ -54,7 +54,7 @@ class MergeBoundsTest {
     private void asksForFive(int headerBytes, int bodyBytes) {
         for (int i = 1; i <= 5; i++) {
             Message message = new Message("", "q", new byte[headerBytes], new byte[bodyBytes], true);
-            Origin origin = new Origin(1, 1, 1, i);
+            PublishId origin = new PublishId(1, 1, 1, i);
             state.apply(new ReplicaRecord.Queued(
                     new MessageId(1, i), new QueueEvent.Published(message.withOrigin(origin), origin, i, false)));
         }
@@ -64,12 +64,12 @@ class MergeBoundsTest {
         replica.tick();
         ReplicaMessage.SessionId session = new ReplicaMessage.SessionId(7, 1, replica.hello());
         replica.received(LEADER, new ReplicaMessage.Survey(2, session, new MessageId(2, 0)));
-        RunSet wanted = new RunSet();
+        IdRangeSet wanted = new IdRangeSet();
         for (int i = 1; i <= 5; i++) {
             wanted.add(new MessageId(1, i));
         }
 
-        replica.received(LEADER, new ReplicaMessage.Want(2, session, new MessageId(1, 5), wanted));
+        replica.received(LEADER, new ReplicaMessage.MergeRequest(2, session, new MessageId(1, 5), wanted));
 
         assertThat(output.reads).containsExactly(List.of(new MessageId(1, 1), new MessageId(1, 2)));
         assertThat(output.covered.last()).isEqualTo(new MessageId(1, 2));

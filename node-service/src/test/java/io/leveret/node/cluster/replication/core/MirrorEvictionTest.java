@@ -32,16 +32,16 @@ class MirrorEvictionTest implements MirrorNodes {
     private long turns;
 
     @Override
-    public Contact probe(int node) {
+    public LinkSample probe(int node) {
         turns++;
         if (node == 2) {
-            return new Contact(1, isCutOff ? 0 : turns, turns, 0, false);
+            return new LinkSample(1, isCutOff ? 0 : turns, turns, 0, false);
         }
         if (node == 4) {
-            return new Contact(1, isNode4Silent ? 0 : turns, turns, 0, false);
+            return new LinkSample(1, isNode4Silent ? 0 : turns, turns, 0, false);
         }
         reads += responds ? 1 : 0;
-        return new Contact(1, reads, isLinkStalled ? 0 : turns, roundTrip, isBusy);
+        return new LinkSample(1, reads, isLinkStalled ? 0 : turns, roundTrip, isBusy);
     }
 
     @Override
@@ -65,7 +65,7 @@ class MirrorEvictionTest implements MirrorNodes {
     }
 
     private void start(LeaderSettings settings, Integer... inSync) {
-        leader = new LeaderFixture(settings, Rules.ALL, inSync);
+        leader = new LeaderFixture(settings, ProtocolRules.ALL, inSync);
         leader.core.evictBy(new MirrorEviction(6 * CHECK, this, () -> now));
         List.of(inSync).forEach(node -> leader.hello(node, 1, MessageId.ZERO));
     }

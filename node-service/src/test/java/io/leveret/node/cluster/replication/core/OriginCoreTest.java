@@ -2,8 +2,8 @@ package io.leveret.node.cluster.replication.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
-import io.leveret.node.broker.message.RunSet;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -36,7 +36,7 @@ class OriginCoreTest {
     });
 
     private void answer(long from, long to, boolean isConfirmed) {
-        origin.received(new OriginMessage.Answered(CHANNEL, from, to, isConfirmed));
+        origin.received(new OriginMessage.PublishResult(CHANNEL, from, to, isConfirmed));
     }
 
     private List<String> taken() {
@@ -61,7 +61,7 @@ class OriginCoreTest {
     void acksOfATransactionAreSentToEveryNewLeaderUntilTheyAreAnswered() {
         origin.leader(2, 7, 1);
         origin.publish(1, MESSAGE, 0);
-        origin.settle(2, RunSet.range(7, 1, 3), 0);
+        origin.settle(2, IdRangeSet.range(7, 1, 3), 0);
         origin.publish(3, MESSAGE, 0);
         assertThat(taken()).containsExactly("2:Open1", "2:1 floor 1", "2:Settle1", "2:3 floor 1");
         answer(1, 1, true);
@@ -69,7 +69,7 @@ class OriginCoreTest {
         assertThat(taken()).containsExactly("ack 1", "3:Open2", "3:Settle2", "3:3! floor 2");
         answer(2, 3, true);
         assertThat(taken()).containsExactly("ack 2", "ack 3");
-        origin.settle(4, new RunSet(), 0);
+        origin.settle(4, new IdRangeSet(), 0);
         origin.tick(100);
         assertThat(taken()).containsExactly("3:Settle2", "nack 4");
     }

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leveret.node.broker.message.CodecException;
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.Origin;
+import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.message.RecordReader;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.LiveMessage;
-import io.leveret.node.broker.queue.QueueEvent;
+import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.broker.queue.core.QueueEvent;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,7 +25,7 @@ class ReplicaCheckpointTest {
 
     private final Map<MessageId, Long> positions = new HashMap<>();
 
-    private static Message message(Random random, Origin origin) {
+    private static Message message(Random random, PublishId origin) {
         byte[] header = random.nextInt(10) == 0 ? new byte[2000] : HEADER;
         return new Message("e", "k", header, new byte[random.nextInt(20)], true).withOrigin(origin);
     }
@@ -37,7 +37,7 @@ class ReplicaCheckpointTest {
         for (int index = 1; index < 2 + random.nextInt(60); index++) {
             MessageId id = new MessageId(3, index);
             if (live.isEmpty() || random.nextInt(3) > 0) {
-                Origin origin = new Origin(1, 2, random.nextInt(3), index);
+                PublishId origin = new PublishId(1, 2, random.nextInt(3), index);
                 state.apply(new ReplicaRecord.Queued(
                         id, new QueueEvent.Published(message(random, origin), origin, 0, random.nextInt(5) == 0)));
                 positions.put(id, 100L + index);
@@ -46,7 +46,7 @@ class ReplicaCheckpointTest {
             } else {
                 MessageId settled = live.remove(random.nextInt(live.size()));
                 state.apply(new ReplicaRecord.Queued(
-                        id, new QueueEvent.Settled(RunSet.of(settled), QueueEvent.Reason.ACKED)));
+                        id, new QueueEvent.Settled(IdRangeSet.of(settled), QueueEvent.Reason.ACKED)));
             }
             if (random.nextInt(10) == 0) {
                 state.commit(new MessageId(3, 1 + random.nextInt(index)), gone -> {}, event -> {});

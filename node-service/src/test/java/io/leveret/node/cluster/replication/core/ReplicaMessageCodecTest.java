@@ -3,11 +3,11 @@ package io.leveret.node.cluster.replication.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.node.broker.message.CodecException;
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.Origin;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.QueueEvent;
+import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.cluster.replication.core.ReplicaMessage.SessionId;
 import io.leveret.testing.SourceHash;
 import java.nio.ByteBuffer;
@@ -22,27 +22,27 @@ class ReplicaMessageCodecTest {
     private static final MessageId ID = new MessageId(1, 9);
 
     private static List<ReplicaMessage> messages() {
-        RunSet runs = RunSet.of(ID, new MessageId(2, 1));
-        Ends ends = new Ends();
+        IdRangeSet runs = IdRangeSet.of(ID, new MessageId(2, 1));
+        EpochEndIndexes ends = new EpochEndIndexes();
         ends.set(1, 9);
-        Origin origin = new Origin(2, 3, 4, 5);
+        PublishId origin = new PublishId(2, 3, 4, 5);
         Message message = new Message("x", "key", new byte[] {0, 1}, new byte[] {7, 8, 9}, false).withOrigin(origin);
         MessageCopy copy = new MessageCopy(ID, message, origin, false, 0, Long.MAX_VALUE);
-        ReplicaRecord.Event event =
-                new ReplicaRecord.Queued(ID, new QueueEvent.Settled(RunSet.range(1, 2, 5), QueueEvent.Reason.ACKED));
+        ReplicaRecord.Event event = new ReplicaRecord.Queued(
+                ID, new QueueEvent.Settled(IdRangeSet.range(1, 2, 5), QueueEvent.Reason.ACKED));
         return List.of(
                 new ReplicaMessage.Hello(5, SESSION, ends, ID, runs),
                 new ReplicaMessage.Adopt(5, SESSION, ID, MessageId.ZERO),
-                new ReplicaMessage.CutBegin(5, SESSION, ID, MessageId.ZERO, ends, new Dedupe(), runs),
+                new ReplicaMessage.CutBegin(5, SESSION, ID, MessageId.ZERO, ends, new DedupeTables(), runs),
                 new ReplicaMessage.Events(5, SESSION, ID, List.of(event, new ReplicaRecord.Thaw(new MessageId(2, 1)))),
                 new ReplicaMessage.Survey(5, SESSION, ID),
                 new ReplicaMessage.Held(5, SESSION, MessageId.ZERO, ID, runs, runs),
                 new ReplicaMessage.Compared(5, SESSION, 1, MessageId.ZERO, ID, runs, runs),
-                new ReplicaMessage.Want(5, SESSION, ID, runs),
-                new ReplicaMessage.Brought(5, SESSION, runs, List.of(copy)),
+                new ReplicaMessage.MergeRequest(5, SESSION, ID, runs),
+                new ReplicaMessage.MergeResponse(5, SESSION, runs, List.of(copy)),
                 new ReplicaMessage.Backfill(5, SESSION, 2, List.of(copy, copy)),
                 new ReplicaMessage.Drop(5, SESSION, 3, runs),
-                new ReplicaMessage.Answer(5, SESSION, ID, MessageId.ZERO, 3, 2),
+                new ReplicaMessage.ReplicationAck(5, SESSION, ID, MessageId.ZERO, 3, 2),
                 new ReplicaMessage.Ended(5, SESSION));
     }
 
@@ -74,16 +74,16 @@ class ReplicaMessageCodecTest {
         for (OriginMessage each : List.of(
                 new OriginMessage.Open(channel, 4, 5),
                 new OriginMessage.Publish(channel, 4, 5, 6, 2, 4, message),
-                new OriginMessage.Settle(channel, 4, 5, 6, RunSet.range(3, 2, 9)),
-                new OriginMessage.Settle(channel, 4, 5, 6, new RunSet()),
+                new OriginMessage.Settle(channel, 4, 5, 6, IdRangeSet.range(3, 2, 9)),
+                new OriginMessage.Settle(channel, 4, 5, 6, new IdRangeSet()),
                 new OriginMessage.Close(channel, 4, 5, 7),
-                new OriginMessage.Answered(channel, 1, 6, true),
+                new OriginMessage.PublishResult(channel, 1, 6, true),
                 new OriginMessage.NotLeader(channel, 4, 5),
                 new OriginMessage.Open(channel, 4, 5, 8, 9),
                 new OriginMessage.Publish(
-                        channel, 4, 5, 6, 2, 0, message.withOrigin(Origin.ofDeadLetter(8, new MessageId(1, 2)))),
+                        channel, 4, 5, 6, 2, 0, message.withOrigin(PublishId.ofDeadLetter(8, new MessageId(1, 2)))),
                 new OriginMessage.DeadLettersSettled(
-                        channel, 4, 5, 8, ID, RunSet.range(new MessageId(1, 2), new MessageId(2, 3))))) {
+                        channel, 4, 5, 8, ID, IdRangeSet.range(new MessageId(1, 2), new MessageId(2, 3))))) {
             byte[] bytes = Seams.encode(each);
             OriginMessage decoded = OriginMessageCodec.decode(ByteBuffer.wrap(bytes));
             assertThat(Seams.encode(decoded)).isEqualTo(bytes);

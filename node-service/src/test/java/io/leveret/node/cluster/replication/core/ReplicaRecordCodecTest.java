@@ -3,13 +3,13 @@ package io.leveret.node.cluster.replication.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.node.broker.message.CodecException;
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.Origin;
+import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.message.RecordWriter;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.LiveMessage;
-import io.leveret.node.broker.queue.QueueEvent;
+import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.testing.SourceHash;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class ReplicaRecordCodecTest {
-    private static final Origin ORIGIN = new Origin(2, 3, 4, 5);
+    private static final PublishId ORIGIN = new PublishId(2, 3, 4, 5);
     private static final MessageId ID = new MessageId(1, 9);
 
     private static Message message(boolean isPersistent) {
@@ -28,32 +28,33 @@ class ReplicaRecordCodecTest {
     }
 
     private static List<ReplicaRecord> records() {
-        Dedupe dedupe = new Dedupe();
+        DedupeTables dedupe = new DedupeTables();
         dedupe.accept(ORIGIN, 1, 9);
         dedupe.noteResent(ORIGIN, ID);
         dedupe.freeze(4);
-        Ends ends = new Ends();
+        EpochEndIndexes ends = new EpochEndIndexes();
         ends.set(1, 9);
         ends.set(3, 2);
-        RunSet runs = RunSet.range(new MessageId(1, 2), new MessageId(2, 3));
+        IdRangeSet runs = IdRangeSet.range(new MessageId(1, 2), new MessageId(2, 3));
         MessageCopy copy = new MessageCopy(new MessageId(1, 4), message(true), ORIGIN, true, 3, 1234);
         return List.of(
                 new ReplicaRecord.Queued(ID, new QueueEvent.Published(message(true), ORIGIN, 5, true)),
-                new ReplicaRecord.Queued(ID, new QueueEvent.Settled(RunSet.range(1, 2, 5), QueueEvent.Reason.ACKED)),
-                new ReplicaRecord.Purged(ID, new QueueEvent.Purged(RunSet.range(1, 2, 5)), runs),
+                new ReplicaRecord.Queued(
+                        ID, new QueueEvent.Settled(IdRangeSet.range(1, 2, 5), QueueEvent.Reason.ACKED)),
+                new ReplicaRecord.Purged(ID, new QueueEvent.Purged(IdRangeSet.range(1, 2, 5)), runs),
                 new ReplicaRecord.Merged(ID, copy),
                 new ReplicaRecord.Merged(ID, copy, true),
                 new ReplicaRecord.SettledElsewhere(ID, runs),
                 new ReplicaRecord.TransientDuplicates(ID, runs),
                 new ReplicaRecord.MoveAnnounced(ID, true, 3, true, runs),
-                new ReplicaRecord.MoveAnnounced(ID, false, 4, false, new RunSet()),
+                new ReplicaRecord.MoveAnnounced(ID, false, 4, false, new IdRangeSet()),
                 new ReplicaRecord.Freeze(ID, 4),
                 new ReplicaRecord.Thaw(ID),
                 new ReplicaRecord.Resent(ID, ORIGIN, new MessageId(1, 3)),
                 new ReplicaRecord.ChannelClosed(ID, new ChannelKey(2, 3, 4), true),
                 new ReplicaRecord.Truncated(ID),
                 new ReplicaRecord.CutBegun(ID, ends, dedupe),
-                new ReplicaRecord.Cut(MessageId.ZERO, ID, runs, RunSet.of(ID)),
+                new ReplicaRecord.Cut(MessageId.ZERO, ID, runs, IdRangeSet.of(ID)),
                 new ReplicaRecord.Backfilled(copy),
                 new ReplicaRecord.SettledTransients(
                         List.of(new ReplicaRecord.SettledTransients.Publish(ORIGIN, ID, true))),

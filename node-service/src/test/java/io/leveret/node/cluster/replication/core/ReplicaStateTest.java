@@ -2,13 +2,13 @@ package io.leveret.node.cluster.replication.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.Origin;
+import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.message.RecordWriter;
-import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.LiveMessage;
-import io.leveret.node.broker.queue.QueueEvent;
+import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.testing.SourceHash;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -49,14 +49,14 @@ class ReplicaStateTest {
 
     private ReplicaRecord.Event event(boolean isPersistentOnly) {
         MessageId id = new MessageId(1, ++index);
-        Origin origin = new Origin(1, 1, 1 + random.nextInt(2), ++number);
+        PublishId origin = new PublishId(1, 1, 1 + random.nextInt(2), ++number);
         boolean isPersistent = isPersistentOnly || random.nextBoolean();
         Message message = new Message("x", "q", new byte[2], new byte[3], isPersistent).withOrigin(origin);
         switch (random.nextInt(published.isEmpty() ? 2 : 9)) {
             case 3, 4, 5 -> {
                 MessageId settled = published.get(random.nextInt(published.size()));
                 return new ReplicaRecord.Queued(
-                        id, new QueueEvent.Settled(RunSet.of(settled), QueueEvent.Reason.ACKED));
+                        id, new QueueEvent.Settled(IdRangeSet.of(settled), QueueEvent.Reason.ACKED));
             }
             case 6 -> {
                 return new ReplicaRecord.Merged(
@@ -69,7 +69,7 @@ class ReplicaStateTest {
                 return random.nextBoolean()
                         ? new ReplicaRecord.Thaw(id)
                         : new ReplicaRecord.Purged(
-                                id, new QueueEvent.Purged(RunSet.of(published.get(0))), new RunSet());
+                                id, new QueueEvent.Purged(IdRangeSet.of(published.get(0))), new IdRangeSet());
             }
             default -> {
                 published.add(id);
@@ -199,55 +199,55 @@ class ReplicaStateTest {
         ReplicaState state = new ReplicaState(true);
         Journal journal = new Journal();
         for (int at = 1; at <= 3; at++) {
-            Origin origin = new Origin(1, 1, 1, at);
+            PublishId origin = new PublishId(1, 1, 1, at);
             Message message = new Message("x", "q", new byte[2], new byte[3], at == 2).withOrigin(origin);
             put(state, journal, new QueueEvent.Published(message, origin, 1, false));
         }
-        put(state, journal, new QueueEvent.Settled(RunSet.of(new MessageId(1, 1)), QueueEvent.Reason.ACKED));
+        put(state, journal, new QueueEvent.Settled(IdRangeSet.of(new MessageId(1, 1)), QueueEvent.Reason.ACKED));
 
         ReplicaState found = restarted(journal);
         assertThat(found.queue().live().runs().toString()).isEqualTo("[1/2]");
         assertThat(found.known())
                 .as("the settled message, the persistent one, and the settle")
-                .isEqualTo(RunSet.of(new MessageId(1, 1), new MessageId(1, 2), new MessageId(1, 4)));
-        assertThat(found.dedupe().held(new Origin(1, 1, 1, 1)))
+                .isEqualTo(IdRangeSet.of(new MessageId(1, 1), new MessageId(1, 2), new MessageId(1, 4)));
+        assertThat(found.dedupe().held(new PublishId(1, 1, 1, 1)))
                 .as("a copy of the settled message is recognised")
                 .isEqualTo(new MessageId(1, 1));
-        assertThat(found.dedupe().held(new Origin(1, 1, 1, 3))).isNull();
+        assertThat(found.dedupe().held(new PublishId(1, 1, 1, 3))).isNull();
     }
 
     @Test
     void aRestartKnowsASettledTransientMessageThatHadLeftMemory() {
-        Origin origin = new Origin(1, 1, 1, 1);
+        PublishId origin = new PublishId(1, 1, 1, 1);
         MessageId message = new MessageId(1, 1);
         ReplicaState state = new ReplicaState(true);
         Journal journal = new Journal();
         put(state, journal, new QueueEvent.Published(transientMessage(origin), origin, 1, false));
         state.queue().live().setPosition(message, 7);
         assertThat(state.queue().live().detach(message)).isTrue();
-        put(state, journal, new QueueEvent.Settled(RunSet.of(message), QueueEvent.Reason.ACKED));
+        put(state, journal, new QueueEvent.Settled(IdRangeSet.of(message), QueueEvent.Reason.ACKED));
 
         assertThat(restarted(journal).dedupe().held(origin)).isEqualTo(message);
     }
 
-    private static Message transientMessage(Origin origin) {
+    private static Message transientMessage(PublishId origin) {
         return new Message("x", "q", new byte[2], new byte[3], false).withOrigin(origin);
     }
 
     @Test
     void aRestartKnowsTheLastCopyOfAPublishWhenAnEarlierOneWasUndone() {
-        Origin origin = new Origin(1, 1, 1, 1);
+        PublishId origin = new PublishId(1, 1, 1, 1);
         ReplicaState state = new ReplicaState(true);
         Journal journal = new Journal();
         put(state, journal, new QueueEvent.Published(transientMessage(origin), origin, 1, false));
-        put(state, journal, new QueueEvent.Settled(RunSet.of(new MessageId(1, 1)), QueueEvent.Reason.ACKED));
+        put(state, journal, new QueueEvent.Settled(IdRangeSet.of(new MessageId(1, 1)), QueueEvent.Reason.ACKED));
         state.truncate(MessageId.ZERO, entry -> {});
         state.journal(new ReplicaRecord.Truncated(MessageId.ZERO), state.end(), journal);
         MessageId second = new MessageId(2, 1);
         QueueEvent again = new QueueEvent.Published(transientMessage(origin), origin, 1, true);
         state.apply(new ReplicaRecord.Queued(second, again));
         ReplicaRecord.Event settled = new ReplicaRecord.Queued(
-                new MessageId(2, 2), new QueueEvent.Settled(RunSet.of(second), QueueEvent.Reason.ACKED));
+                new MessageId(2, 2), new QueueEvent.Settled(IdRangeSet.of(second), QueueEvent.Reason.ACKED));
         state.apply(settled);
         state.journal(settled, second, journal);
 
@@ -259,7 +259,7 @@ class ReplicaStateTest {
     @Test
     void aTransientMessageThatTheLeaderHadDroppedStaysSettledAfterARestart() {
         MessageId message = new MessageId(1, 1);
-        Origin origin = new Origin(1, 1, 1, 1);
+        PublishId origin = new PublishId(1, 1, 1, 1);
         ReplicaState state = new ReplicaState(true);
         Journal journal = new Journal();
         put(state, journal, new QueueEvent.Published(transientMessage(origin), origin, 1, false));
@@ -268,13 +268,15 @@ class ReplicaStateTest {
         mirror.connected(2);
         ReplicaMessage.SessionId session = new ReplicaMessage.SessionId(1, 1, mirror.hello());
         MessageId end = new MessageId(2, 1);
-        Ends ends = new Ends();
+        EpochEndIndexes ends = new EpochEndIndexes();
         ends.set(2, 1);
-        mirror.received(2, new ReplicaMessage.CutBegin(2, session, end, end, ends, new Dedupe(), new RunSet()));
+        mirror.received(
+                2, new ReplicaMessage.CutBegin(2, session, end, end, ends, new DedupeTables(), new IdRangeSet()));
         mirror.received(
                 2,
-                new ReplicaMessage.Compared(2, session, 1, MessageId.ZERO, end, new RunSet(), RunSet.of(message, end)));
-        mirror.received(2, new ReplicaMessage.Drop(2, session, 2, RunSet.of(message)));
+                new ReplicaMessage.Compared(
+                        2, session, 1, MessageId.ZERO, end, new IdRangeSet(), IdRangeSet.of(message, end)));
+        mirror.received(2, new ReplicaMessage.Drop(2, session, 2, IdRangeSet.of(message)));
 
         assertThat(state.known().contains(message)).isTrue();
         assertThat(restarted(journal).known().contains(message)).isTrue();
@@ -284,7 +286,7 @@ class ReplicaStateTest {
     void aCutReplicaNeedNotHearOfTheCommitOfWhatWasBefore() {
         ReplicaState leader = new ReplicaState(true);
         Journal journal = new Journal();
-        Origin origin = new Origin(1, 1, 1, 1);
+        PublishId origin = new PublishId(1, 1, 1, 1);
         put(leader, journal, new QueueEvent.Published(transientMessage(origin), origin, 1, false));
         leader.apply(new ReplicaRecord.ChannelClosed(new MessageId(1, 2), ChannelKey.of(origin), false));
 
@@ -316,7 +318,9 @@ class ReplicaStateTest {
     void aPurgeMakesAllLowerIdsKnownExceptKeptAndMissingMessages() {
         ReplicaState mirror = new ReplicaState(false);
         mirror.apply(new ReplicaRecord.Purged(
-                new MessageId(3, 9), new QueueEvent.Purged(RunSet.range(3, 1, 4)), RunSet.of(new MessageId(3, 5))));
+                new MessageId(3, 9),
+                new QueueEvent.Purged(IdRangeSet.range(3, 1, 4)),
+                IdRangeSet.of(new MessageId(3, 5))));
         assertThat(mirror.known().contains(new MessageId(2, 70)))
                 .as("an id of an epoch that this replica has not seen")
                 .isTrue();

@@ -1,12 +1,12 @@
 package io.leveret.node.cluster.replication.core;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.Origin;
+import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
-import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.queue.DeadLetterSource;
-import io.leveret.node.broker.queue.LiveMessage;
+import io.leveret.node.broker.queue.core.LiveMessage;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -16,30 +16,30 @@ import org.jspecify.annotations.Nullable;
 
 /** Gives tests access to the state of a replica, and creates cores with rules turned off. */
 public final class Seams {
-    private final Rules rules;
+    private final ProtocolRules rules;
 
     /**
      * Turns off one rule.
      *
-     * @param missing the name of a {@link Rule}; null leaves all on
+     * @param missing the name of a {@link ProtocolRule}; null leaves all on
      */
     public Seams(@Nullable String missing) {
-        rules = missing == null ? Rules.ALL : Rules.allBut(Rule.valueOf(missing));
+        rules = missing == null ? ProtocolRules.ALL : ProtocolRules.allBut(ProtocolRule.valueOf(missing));
     }
 
     /** Turns off several rules at once, because some are a second barrier for each other. */
     public Seams(List<String> missing) {
-        Rule[] all = missing.stream().map(Rule::valueOf).toArray(Rule[]::new);
-        rules = all.length == 0 ? Rules.ALL : Rules.allBut(all[0], all);
+        ProtocolRule[] all = missing.stream().map(ProtocolRule::valueOf).toArray(ProtocolRule[]::new);
+        rules = all.length == 0 ? ProtocolRules.ALL : ProtocolRules.allBut(all[0], all);
     }
 
     /** Whether no rule is turned off. */
     public boolean isWhole() {
-        return rules == Rules.ALL;
+        return rules == ProtocolRules.ALL;
     }
 
     public static List<String> rules() {
-        return java.util.Arrays.stream(Rule.values()).map(Enum::name).toList();
+        return java.util.Arrays.stream(ProtocolRule.values()).map(Enum::name).toList();
     }
 
     public ReplicaState state(boolean isDurable) {
@@ -80,7 +80,7 @@ public final class Seams {
         return state.known().contains(message);
     }
 
-    public static RunSet transientDuplicates(ReplicaState state) {
+    public static IdRangeSet transientDuplicates(ReplicaState state) {
         return state.transientDuplicates();
     }
 
@@ -89,7 +89,7 @@ public final class Seams {
     }
 
     /** The ids that are live or settled. */
-    public static RunSet known(ReplicaState state) {
+    public static IdRangeSet known(ReplicaState state) {
         return state.known().copy();
     }
 
@@ -148,19 +148,19 @@ public final class Seams {
             int covered,
             List<byte[]> records,
             Predicate<MessageId> isLasting,
-            Predicate<Origin> isAnswered) {
+            Predicate<PublishId> isAnswered) {
         ReplicaState replayed = replay(checkpoint, covered, records);
         replayed.commit(now.baseEnd(), entry -> {}, event -> {});
         MessageId last = new MessageId(Long.MAX_VALUE, Long.MAX_VALUE);
-        RunSet forgotten = now.forgottenByRestart(MessageId.ZERO, last);
-        RunSet live = now.liveIds(MessageId.ZERO, last).minus(forgotten);
+        IdRangeSet forgotten = now.forgottenByRestart(MessageId.ZERO, last);
+        IdRangeSet live = now.liveIds(MessageId.ZERO, last).minus(forgotten);
         if (!live.equals(replayed.liveIds(MessageId.ZERO, last))) {
             return "live is " + live + ", by the journal " + replayed.liveIds(MessageId.ZERO, last);
         }
-        RunSet known = now.known().minus(forgotten);
-        for (RunSet each :
+        IdRangeSet known = now.known().minus(forgotten);
+        for (IdRangeSet each :
                 List.of(known.minus(replayed.known()), replayed.known().minus(known))) {
-            RunSet messages = only(each, isLasting);
+            IdRangeSet messages = only(each, isLasting);
             if (!messages.isEmpty()) {
                 return "known is " + known + ", by the journal " + replayed.known() + ": differs in " + messages;
             }
@@ -168,7 +168,7 @@ public final class Seams {
         String[] lost = new String[1];
         now.dedupe()
                 .forEachOpen(key -> now.dedupe().channel(key).forEach((number, id) -> {
-                    Origin publish = new Origin(key.node(), key.boot(), key.channel(), number);
+                    PublishId publish = new PublishId(key.node(), key.boot(), key.channel(), number);
                     boolean isNeeded = known.contains(id) && isLasting.test(id) && !isAnswered.test(publish);
                     MessageId found = replayed.dedupe().held(publish);
                     if (isNeeded && (found == null || !replayed.known().contains(found))) {
@@ -193,7 +193,7 @@ public final class Seams {
      * @return the difference, or null
      */
     public @Nullable String differenceAfterRestart(
-            ReplicaState found, List<byte[]> records, Predicate<MessageId> isLasting, Predicate<Origin> isAnswered) {
+            ReplicaState found, List<byte[]> records, Predicate<MessageId> isLasting, Predicate<PublishId> isAnswered) {
         ReplicaState replayed = recover(null, 0, records);
         // Lost records that end with a purge leave no other trace.
         if (found.end().compareTo(replayed.end()) < 0) {
@@ -232,13 +232,13 @@ public final class Seams {
      *
      * @param isAnswered whether a publish never comes again. Replicas forget it at different times
      */
-    public static String account(ReplicaState state, Predicate<Origin> isAnswered) {
-        Dedupe dedupe = state.dedupe();
+    public static String account(ReplicaState state, Predicate<PublishId> isAnswered) {
+        DedupeTables dedupe = state.dedupe();
         Map<String, String> channels = new TreeMap<>();
         dedupe.forEachOpen(key -> {
             StringBuilder entries = new StringBuilder();
             dedupe.channel(key).forEach((number, id) -> {
-                if (!isAnswered.test(new Origin(key.node(), key.boot(), key.channel(), number))) {
+                if (!isAnswered.test(new PublishId(key.node(), key.boot(), key.channel(), number))) {
                     entries.append(' ').append(number).append('=').append(id);
                 }
             });
@@ -252,8 +252,8 @@ public final class Seams {
                 + channels;
     }
 
-    private static RunSet only(RunSet ids, Predicate<MessageId> isWanted) {
-        RunSet wanted = new RunSet();
+    private static IdRangeSet only(IdRangeSet ids, Predicate<MessageId> isWanted) {
+        IdRangeSet wanted = new IdRangeSet();
         ids.forEachRun((fromEpoch, fromIndex, toEpoch, toIndex) -> {
             for (long at = Math.max(1, fromIndex); fromEpoch == toEpoch && at <= toIndex; at++) {
                 MessageId id = new MessageId(fromEpoch, at);

@@ -1,0 +1,16 @@
+package io.leveret.admin.cluster;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's answer to a successful change.
+ *
+ * @param status 200, 201 (created) or 204 (changed, deleted, or already in the requested state)
+ * @param location the address of the created object, when the node gives one
+ * @param body JSON, empty when there is none
+ */
+public record CommandResponse(int status, @Nullable String location, String body) {
+    public boolean isCreated() {
+        return status == 201;
+    }
+}

@@ -1,0 +1,37 @@
+package io.leveret.admin.crosscluster;
+
+import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.cluster.ControlPath;
+import io.leveret.admin.security.RequiresTag;
+import io.leveret.admin.security.Tag;
+import io.leveret.admin.web.page.Page;
+import io.leveret.model.view.StandbyView;
+import java.util.List;
+import java.util.stream.Stream;
+import org.springframework.ui.Model;
+import org.springframework.web.bind.annotation.GetMapping;
+
+/** Admin &gt; Replication: the roles of the vhosts, and the lag of the passive ones. */
+@Page
+class StandbyPage {
+    private final BrokerQueries queries;
+
+    StandbyPage(BrokerQueries queries) {
+        this.queries = queries;
+    }
+
+    @GetMapping("/replication")
+    @RequiresTag(Tag.MONITORING)
+    String replication(Model model) {
+        List<VhostRow> rows = queries.find(ControlPath.of("standby"), StandbyView[].class).stream()
+                .flatMap(Stream::of)
+                .map(each -> each.link() == null
+                        ? each
+                        : queries.find(ControlPath.of("standby", each.vhost()), StandbyView.class)
+                                .orElse(each))
+                .map(VhostRow::new)
+                .toList();
+        model.addAttribute("rows", rows);
+        return "standby/list";
+    }
+}

@@ -1,0 +1,118 @@
+package io.leveret.admin.crosscluster;
+
+import io.leveret.admin.web.page.Pill;
+import io.leveret.admin.web.text.Formats;
+import io.leveret.model.view.StandbyView;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** A vhost of a pair, as the page shows it. */
+public record VhostRow(StandbyView view) {
+    private static final int QUEUES_MAX = 100;
+    private static final long TENTHS_BELOW_MILLIS = 10_000;
+
+    /** A queue of a passive vhost. */
+    public record PassiveQueue(
+            String name,
+            String lag,
+            String waiting,
+            String messages,
+            @Nullable String reason) {}
+
+    /** A passive cluster that follows an active vhost. */
+    public record Follower(
+            String name,
+            Pill state,
+            String lag,
+            String seen,
+            @Nullable String reason) {}
+
+    public List<Follower> followers() {
+        return Objects.requireNonNullElse(view.followers(), List.<StandbyView.Follower>of()).stream()
+                .map(each -> new Follower(
+                        each.name().isEmpty() ? Formats.UNKNOWN : each.name(),
+                        Pill.of(
+                                switch (each.state()) {
+                                    case StandbyView.Link.RUNNING -> "ok";
+                                    case StandbyView.Link.STARTING -> "busy";
+                                    case StandbyView.Link.TERMINATED, StandbyView.Follower.SILENT -> "bad";
+                                    default -> "";
+                                },
+                                each.state()),
+                        lag(each.lagMillis()),
+                        lag(each.seenMillis()) + " ago",
+                        each.reason()))
+                .toList();
+    }
+
+    public Pill state() {
+        StandbyView.Link link = view.link();
+        if (view.warning() != null) {
+            return Pill.of("bad", "active in both clusters");
+        } else if (link == null) {
+            return view.role().equals(StandbyView.ACTIVE) ? Pill.of("ok", "active") : Pill.of("warn", "switching over");
+        } else if (link.state().equals(StandbyView.Link.TERMINATED)) {
+            return Pill.of("bad", "passive, failing");
+        }
+        return link.lagMillis() == null ? Pill.of("busy", "passive, not complete") : Pill.of("", "passive");
+    }
+
+    public String source() {
+        return String.join(", ", view.source());
+    }
+
+    public String lag() {
+        return view.link() == null ? "" : lag(view.link().lagMillis());
+    }
+
+    public String waiting() {
+        return view.link() == null ? "" : Formats.number(view.link().waiting());
+    }
+
+    public @Nullable String reason() {
+        StandbyView.Link link = view.link();
+        return link == null
+                ? view.warning() == null
+                                && view.followers() != null
+                                && view.followers().isEmpty()
+                        ? "No passive cluster is in contact"
+                        : view.warning()
+                : link.switchover() == null ? link.reason() : "A switchover waits for " + link.switchover();
+    }
+
+    /** Those that are furthest behind. */
+    public List<PassiveQueue> queues() {
+        return all().stream()
+                .sorted(Comparator.comparingLong(
+                        each -> each.lagMillis() == null ? Long.MIN_VALUE : -(each.lagMillis() / 1000)))
+                .limit(QUEUES_MAX)
+                .map(each -> new PassiveQueue(
+                        each.name(),
+                        lag(each.lagMillis()),
+                        Formats.number(each.waiting()),
+                        Formats.number(each.messages()),
+                        each.reason()))
+                .toList();
+    }
+
+    public int queuesLeftOut() {
+        return Math.max(0, all().size() - QUEUES_MAX);
+    }
+
+    private List<StandbyView.Copy> all() {
+        return Objects.requireNonNullElse(view.queues(), List.of());
+    }
+
+    private static String lag(@Nullable Long millis) {
+        if (millis == null) {
+            return Formats.UNKNOWN;
+        }
+        return millis < TENTHS_BELOW_MILLIS
+                ? String.format(Locale.ROOT, "%.1f s", millis / 1e3)
+                : Formats.duration(Duration.ofMillis(millis));
+    }
+}

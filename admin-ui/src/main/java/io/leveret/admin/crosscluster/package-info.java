@@ -1,0 +1,5 @@
+/** The replication between an active and a passive cluster. */
+@NullMarked
+package io.leveret.admin.crosscluster;
+
+import org.jspecify.annotations.NullMarked;

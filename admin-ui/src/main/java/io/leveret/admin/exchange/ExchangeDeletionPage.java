@@ -1,0 +1,101 @@
+package io.leveret.admin.exchange;
+
+import io.leveret.admin.cluster.BrokerCommands;
+import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.cluster.BrokerRefusedException;
+import io.leveret.admin.cluster.ControlPath;
+import io.leveret.admin.web.page.NoAccessException;
+import io.leveret.admin.web.page.Page;
+import io.leveret.admin.web.page.PageFrame;
+import io.leveret.admin.web.text.Formats;
+import io.leveret.admin.web.text.Paths;
+import io.leveret.model.PercentEncoding;
+import io.leveret.model.control.BindingPage;
+import io.leveret.model.view.BindingView;
+import io.leveret.model.view.ExchangeView;
+import java.util.List;
+import java.util.stream.Stream;
+import org.springframework.ui.Model;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.ModelAttribute;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.servlet.mvc.support.RedirectAttributes;
+
+/** Deletes an exchange, after a page has shown what is lost with it. */
+@Page
+class ExchangeDeletionPage {
+    private static final String PATH = "/exchange/delete";
+    private static final int BINDINGS_SHOWN = 20;
+
+    private final BrokerQueries queries;
+    private final BrokerCommands commands;
+
+    ExchangeDeletionPage(BrokerQueries queries, BrokerCommands commands) {
+        this.queries = queries;
+        this.commands = commands;
+    }
+
+    static String link(String vhost, String name) {
+        return PATH + "?in=" + PercentEncoding.encode(vhost) + "&name=" + PercentEncoding.encode(name);
+    }
+
+    @GetMapping(PATH)
+    String ask(
+            @RequestParam String in, @RequestParam String name, @ModelAttribute("frame") PageFrame frame, Model model) {
+        NoAccessException.unlessVisible(frame.user(), in);
+        ExchangeView exchange = queries.get(ExchangeMutations.path(in, name), ExchangeView.class);
+        Bindings bindings = bindings(in, name);
+        List<ExchangeView.Incoming> publishers = exchange.incoming();
+        model.addAttribute("one", exchange);
+        model.addAttribute("back", Paths.exchange(in, name));
+        model.addAttribute("bindings", bindings.first());
+        model.addAttribute("count", bindings.size());
+        model.addAttribute("lost", Formats.count(bindings.size(), "binding"));
+        model.addAttribute("publishers", Formats.count(publishers == null ? 0 : publishers.size(), "open channel"));
+        return "exchange/delete";
+    }
+
+    /** @param seen the number of bindings that the user has agreed to lose */
+    @PostMapping(PATH)
+    String delete(
+            @RequestParam String in,
+            @RequestParam String name,
+            @RequestParam(defaultValue = "0") int seen,
+            @ModelAttribute("frame") PageFrame frame,
+            RedirectAttributes flash) {
+        NoAccessException.unlessVisible(frame.user(), in);
+        try {
+            int count = bindings(in, name).size();
+            if (count > seen) {
+                flash.addFlashAttribute("refused", "Bindings were added in the meantime. Review them first.");
+                return "redirect:" + link(in, name);
+            }
+            commands.apply(ExchangeMutations.delete(in, name, count == 0));
+            flash.addFlashAttribute(
+                    "done",
+                    "Exchange " + name + " in " + in + " is deleted, with " + Formats.count(count, "binding") + ".");
+            flash.addFlashAttribute("doneLink", Paths.history("exchange", in, name));
+        } catch (BrokerRefusedException refused) {
+            flash.addFlashAttribute("refused", refused.error().reason());
+        }
+        return "redirect:/exchanges";
+    }
+
+    /** The number of bindings from and to an exchange, and those that the page shows. */
+    private record Bindings(int size, List<BindingView> first) {}
+
+    private Bindings bindings(String vhost, String name) {
+        ControlPath path = ExchangeMutations.path(vhost, name);
+        BindingPage from = queries.get(ExchangeMutations.outgoing(path, "", 1), BindingPage.class);
+        // One that leads back to the exchange is in both lists.
+        List<BindingView> to = queries.list(path.plus("bindings", "destination"), BindingView.class).stream()
+                .filter(binding -> !binding.source().equals(name))
+                .toList();
+        return new Bindings(
+                from.total() + to.size(),
+                Stream.concat(from.bindings().stream(), to.stream())
+                        .limit(BINDINGS_SHOWN)
+                        .toList());
+    }
+}

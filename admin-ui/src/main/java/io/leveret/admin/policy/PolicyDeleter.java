@@ -1,0 +1,128 @@
+package io.leveret.admin.policy;
+
+import io.leveret.admin.cluster.BrokerCommands;
+import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.cluster.BrokerRefusedException;
+import io.leveret.admin.cluster.ControlPath;
+import io.leveret.admin.cluster.Mutation;
+import io.leveret.admin.history.PolicyVersion;
+import io.leveret.admin.web.page.Confirmation;
+import io.leveret.admin.web.page.PageFrame;
+import io.leveret.admin.web.text.Formats;
+import io.leveret.admin.web.text.Json;
+import io.leveret.admin.web.text.Paths;
+import io.leveret.model.control.PolicyPreview;
+import io.leveret.model.view.PolicyView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.web.servlet.mvc.support.RedirectAttributes;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Deletes a policy after showing what that does, and brings an earlier version back. The caller checks the rights. */
+final class PolicyDeleter {
+    private final BrokerQueries queries;
+    private final BrokerCommands commands;
+
+    PolicyDeleter(BrokerQueries queries, BrokerCommands commands) {
+        this.queries = queries;
+        this.commands = commands;
+    }
+
+    /** A policy. {@code page} is the first segment of its paths, and {@code kind} its word in the history. */
+    record Target(String page, String kind, String vhost, String name) {
+        ControlPath path() {
+            return ControlPath.of(page, vhost, name);
+        }
+
+        String words() {
+            return kind + " " + name + " in " + vhost;
+        }
+    }
+
+    void delete(Target target, Map<String, String> fields, PageFrame frame, RedirectAttributes flash) {
+        PolicyView policy = queries.get(target.path(), PolicyView.class);
+        if (!Confirmation.isConfirmed(fields)) {
+            PolicyPreview effects = preview(() -> queries.get(target.path().plus("deletion"), PolicyPreview.class));
+            String lost =
+                    "Its settings end" + (effects == null ? "" : " for " + Formats.count(effects.applied(), "queue"))
+                            + ": " + settings(policy) + ".";
+            question("Delete", target, lost, effects, frame).askUnlessConfirmed(fields);
+        }
+        commands.apply(Mutation.delete(target.kind(), target.vhost(), target.name(), target.path()));
+        done(target, "is deleted", flash);
+        flash.addFlashAttribute(
+                "undo", new PolicyVersion(target.page(), target.vhost(), target.name(), Json.text(policy)));
+    }
+
+    /** Takes one click, unless it replaces a present version or loses something. */
+    void restore(Target target, Map<String, String> fields, PageFrame frame, RedirectAttributes flash) {
+        if (!(Json.parse(fields.getOrDefault("version", "")) instanceof ObjectNode version)) {
+            flash.addFlashAttribute("refused", "The form has no earlier version of the policy. Take one from History.");
+            return;
+        }
+        // The rights were checked for this virtual host, whichever the version names.
+        version.put("vhost", target.vhost()).put("name", target.name());
+        if (!Confirmation.isConfirmed(fields)) {
+            PolicyView present = queries.find(target.path(), PolicyView.class).orElse(null);
+            PolicyPreview effects =
+                    preview(() -> queries.ask(ControlPath.of(target.page(), "preview"), version, PolicyPreview.class));
+            if (present != null || (effects != null && PreviewPanel.isHarmful(effects))) {
+                String lost = present == null
+                        ? "The policy would apply again."
+                        : "The present version would be replaced: " + settings(present) + ".";
+                question("Restore", target, lost, effects, frame).askUnlessConfirmed(fields);
+            }
+        }
+        commands.apply(Mutation.put(target.kind(), target.vhost(), target.name(), target.path(), version));
+        done(target, "is as it was before", flash);
+    }
+
+    /** Null if the node refuses the preview, which must not keep a faulty policy from being deleted. */
+    private static @Nullable PolicyPreview preview(Supplier<PolicyPreview> asking) {
+        try {
+            return asking.get();
+        } catch (BrokerRefusedException unknown) {
+            return null;
+        }
+    }
+
+    private static Confirmation question(
+            String verb, Target target, String first, @Nullable PolicyPreview effects, PageFrame frame) {
+        String title = verb + " " + target.words() + "?";
+        String button = verb + " " + target.kind();
+        String back = "/" + target.page();
+        if (effects == null) {
+            return Confirmation.of(
+                    title, first + " The node cannot tell which mirrors would be dropped.", button, back);
+        }
+        List<String> consequences = new ArrayList<>(List.of(first));
+        consequences.add(
+                effects.mirrorsDropped() == 0
+                        ? "No mirror would be dropped."
+                        : Formats.count(effects.mirrorsDropped(), "mirror")
+                                + " would be dropped. The leaders keep their messages. "
+                                + "Mirrors that come back later start empty, and must be synchronised.");
+        PreviewPanel.losses(effects).forEach(loss -> consequences.add(loss + "."));
+        return new Confirmation(
+                title,
+                consequences,
+                PreviewPanel.queues(effects, frame.cluster()),
+                button + PreviewPanel.costs(effects),
+                back);
+    }
+
+    private static String settings(PolicyView policy) {
+        return policy.definition().entrySet().stream()
+                .map(entry -> entry.getKey() + " = " + entry.getValue())
+                .collect(Collectors.joining(", "));
+    }
+
+    private static void done(Target target, String state, RedirectAttributes flash) {
+        flash.addFlashAttribute("done", "Policy " + target.name() + " in " + target.vhost() + " " + state + ".");
+        flash.addFlashAttribute("doneLink", Paths.history(target.kind(), target.vhost(), target.name()));
+    }
+}

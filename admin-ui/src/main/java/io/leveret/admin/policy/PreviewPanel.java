@@ -1,0 +1,156 @@
+package io.leveret.admin.policy;
+
+import io.leveret.admin.cluster.BrokerRefusedException;
+import io.leveret.admin.cluster.ClusterState;
+import io.leveret.admin.web.page.Pill;
+import io.leveret.admin.web.text.ErrorMessages;
+import io.leveret.admin.web.text.Formats;
+import io.leveret.model.control.PolicyPreview;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The texts of the panel "If you save this".
+ *
+ * @param note shown instead of a preview when there is none; otherwise empty
+ */
+public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queues, String note, String confirmation) {
+
+    /** A figure and what it counts. */
+    public record Line(String figure, String text) {}
+
+    private static final int QUEUES_SHOWN = 20;
+
+    /** Copying so little takes seconds and loses nothing, so a first mirroring policy takes one click, as guides say. */
+    private static final long UNASKED_BYTES_MAX = 100_000_000;
+
+    static PreviewPanel note(String note) {
+        return new PreviewPanel(List.of(), List.of(), List.of(), note, "");
+    }
+
+    /** The node gave no preview, so saving may do any harm. */
+    static PreviewPanel refused(BrokerRefusedException refused) {
+        String note = "No preview: " + ErrorMessages.inWords(refused.error().reason());
+        return new PreviewPanel(List.of(), List.of(), List.of(), note, "Save without a preview");
+    }
+
+    static PreviewPanel of(PolicyPreview preview, String name, ClusterState cluster) {
+        List<Line> lines = new ArrayList<>();
+        String applied = preview.applied() == preview.matched()
+                ? "it would apply to all"
+                : "it would apply to " + Formats.number(preview.applied());
+        lines.add(new Line(
+                Formats.number(preview.matched()),
+                (preview.matched() == 1 ? "queue matches, " : "queues match, ") + applied));
+        addCount(lines, preview.leadersMoved(), "leader moves", "leaders move");
+        addCount(lines, preview.mirrorsAdded(), "new mirror", "new mirrors");
+        if (preview.bytesToCopy() > 0) {
+            lines.add(new Line(Formats.bytes(preview.bytesToCopy()), "to copy"));
+        }
+        String when = preview.mirrorsAdded() > 0 ? ", after the new ones are in sync" : "";
+        addCount(lines, preview.mirrorsDropped(), "mirror is dropped" + when, "mirrors are dropped" + when);
+        return new PreviewPanel(lines, pills(preview, name), queues(preview, cluster), "", confirmation(preview));
+    }
+
+    private static void addCount(List<Line> lines, int count, String one, String several) {
+        if (count > 0) {
+            lines.add(new Line(Formats.number(count), count == 1 ? one : several));
+        }
+    }
+
+    /** Where the policy does not give the protection that it asks for. No queue is worse off, so saving needs no confirmation. */
+    static List<String> shortfalls(PolicyPreview preview) {
+        List<String> shortfalls = new ArrayList<>();
+        Integer unsynchronised = preview.unsynchronised();
+        if (unsynchronised == null && preview.mirrorsAdded() > 0) {
+            shortfalls.add(
+                    "The node runs an earlier release, and cannot tell whether the new mirrors get synchronised. They do if ha-sync-mode is automatic.");
+        } else if (unsynchronised != null && unsynchronised > 0) {
+            shortfalls.add(
+                    "The mirrors of " + Formats.count(unsynchronised, "queue")
+                            + " stay unsynchronised, because ha-sync-mode is manual. Synchronise them, or set it to automatic.");
+        }
+        if (preview.withoutMirror() > 0) {
+            shortfalls.add(Formats.count(preview.withoutMirror(), "queue")
+                    + " will have no mirror. Check that the nodes of the policy exist and run.");
+        }
+        return shortfalls;
+    }
+
+    /** Whether saving moves leaders, copies much or does harm, so that the page asks for a confirmation. */
+    boolean isFelt() {
+        return !confirmation.isEmpty();
+    }
+
+    private static List<Pill> pills(PolicyPreview preview, String name) {
+        List<Pill> pills = new ArrayList<>();
+        preview.ties()
+                .forEach(tie -> pills.add(Pill.of(
+                        "warn",
+                        "Ties with " + tie.with() + ": both have priority " + tie.priority() + " on "
+                                + Formats.count(tie.queues(), "queue") + ". " + tie.applies()
+                                + " would apply: its name sorts first."
+                                + (tie.applies().equals(name) ? "" : " Give it another priority."))));
+        losses(preview).forEach(loss -> pills.add(Pill.of("warn", loss)));
+        shortfalls(preview).forEach(each -> pills.add(Pill.of("warn", each)));
+        if (losses(preview).isEmpty() && shortfalls(preview).isEmpty()) {
+            pills.add(Pill.of("ok", "No queue loses an in-sync replica during the change"));
+        }
+        return pills;
+    }
+
+    /** What queues and exchanges would lose. */
+    static List<String> losses(PolicyPreview preview) {
+        List<String> losses = new ArrayList<>();
+        if (preview.lessSafe() > 0) {
+            losses.add(Formats.count(preview.lessSafe(), "queue") + " would have fewer in-sync replicas");
+        }
+        PolicyRisk.done(preview).map(PolicyRisk::sentence).forEach(losses::add);
+        return losses;
+    }
+
+    static List<String> queues(PolicyPreview preview, ClusterState cluster) {
+        List<String> queues = new ArrayList<>();
+        preview.queues().stream()
+                .limit(QUEUES_SHOWN)
+                .forEach(change -> queues.add(change.name() + ": " + nodes(change.before(), cluster) + " → "
+                        + nodes(change.after(), cluster)));
+        if (preview.queues().size() > QUEUES_SHOWN) {
+            queues.add("… and more");
+        }
+        return queues;
+    }
+
+    private static String nodes(List<String> nodes, ClusterState cluster) {
+        return nodes.isEmpty()
+                ? "nowhere"
+                : String.join(" + ", nodes.stream().map(cluster::shortName).toList());
+    }
+
+    /** Whether the change moves leaders, drops mirrors, or does other harm. */
+    static boolean isHarmful(PolicyPreview preview) {
+        return preview.leadersMoved() > 0
+                || preview.mirrorsDropped() > 0
+                || !losses(preview).isEmpty();
+    }
+
+    private static String confirmation(PolicyPreview preview) {
+        return isHarmful(preview) || preview.bytesToCopy() > UNASKED_BYTES_MAX ? "Save" + costs(preview) : "";
+    }
+
+    /** The end of a button's text: ", move 1 leader, drop 2 mirrors". */
+    static String costs(PolicyPreview preview) {
+        List<String> parts = new ArrayList<>();
+        if (preview.leadersMoved() > 0) {
+            parts.add("move " + Formats.count(preview.leadersMoved(), "leader"));
+        }
+        if (preview.bytesToCopy() > 0) {
+            parts.add("copy " + Formats.bytes(preview.bytesToCopy()));
+        }
+        if (preview.mirrorsDropped() > 0) {
+            parts.add("drop " + Formats.count(preview.mirrorsDropped(), "mirror"));
+        }
+        PolicyRisk.done(preview).map(PolicyRisk::cost).forEach(parts::add);
+        return parts.isEmpty() ? "" : ", " + String.join(", ", parts);
+    }
+}

@@ -1,0 +1,75 @@
+package io.leveret.admin.safety;
+
+import io.leveret.admin.cluster.ClusterState;
+import io.leveret.model.view.ReplicaView;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Objects;
+
+/**
+ * A copy of a queue as a coloured label.
+ *
+ * @param kind the CSS class
+ * @param words the state without the node's name: "in sync", "syncing 42 %", "lagging 1,204", "down 12 min"
+ */
+public record ReplicaBadge(ReplicaView replica, String shortNode, String kind, String words) {
+
+    public static ReplicaBadge of(ReplicaView replica, ClusterState cluster, Clock clock) {
+        String node = cluster.shortName(replica.node());
+        return switch (replica.state()) {
+            case ReplicaView.State.LEADER -> new ReplicaBadge(replica, node, "leader", "leader");
+            case ReplicaView.State.IN_SYNC -> new ReplicaBadge(replica, node, "ok", "in sync");
+            case ReplicaView.State.SYNCING ->
+                new ReplicaBadge(replica, node, "busy", "syncing" + percent(replica, " "));
+            case ReplicaView.State.PAUSED ->
+                new ReplicaBadge(replica, node, "busy", "paused" + percent(replica, " at "));
+            case ReplicaView.State.LAGGING -> new ReplicaBadge(replica, node, "warn", "lagging" + behind(replica));
+            case ReplicaView.State.NOT_SYNCHRONISED -> new ReplicaBadge(replica, node, "warn", "not synchronised");
+            case ReplicaView.State.DOWN -> new ReplicaBadge(replica, node, "bad", "down" + since(replica, clock));
+            case ReplicaView.State.BROKEN -> new ReplicaBadge(replica, node, "bad", "broken");
+            case QueueSafety.NODE_PAUSED -> new ReplicaBadge(replica, node, "bad", "paused");
+            default -> new ReplicaBadge(replica, node, "", replica.state());
+        };
+    }
+
+    public String node() {
+        return replica.node();
+    }
+
+    /** The text after the node's name. A mirror in sync has none. */
+    public String shortWords() {
+        return replica.state().equals(ReplicaView.State.IN_SYNC)
+                        || replica.state().equals(ReplicaView.State.LEADER)
+                ? ""
+                : " " + words;
+    }
+
+    public String title() {
+        String reason = replica.reason();
+        return replica.node() + ": " + words + (reason == null ? "" : ", " + reason);
+    }
+
+    private static String percent(ReplicaView replica, String before) {
+        ReplicaView.SyncView sync = replica.sync();
+        return sync == null || sync.messagesTotal() == 0
+                ? ""
+                : before + sync.messagesDone() * 100 / sync.messagesTotal() + " %";
+    }
+
+    private static String behind(ReplicaView replica) {
+        return replica.behind() == null ? "" : String.format(Locale.ROOT, " %,d", replica.behind());
+    }
+
+    private static String since(ReplicaView replica, Clock clock) {
+        Long since = replica.downSince();
+        if (since == null) {
+            return "";
+        }
+        Duration down = Duration.ofMillis(Math.max(0, clock.millis() - Objects.requireNonNull(since)));
+        if (down.toMinutes() < 1) {
+            return " " + down.toSeconds() + " s";
+        }
+        return down.toHours() < 1 ? " " + down.toMinutes() + " min" : " " + down.toHours() + " h";
+    }
+}

@@ -1,0 +1,104 @@
+package io.leveret.admin.security;
+
+import jakarta.servlet.http.Cookie;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.time.Clock;
+import java.util.Optional;
+import org.springframework.web.util.WebUtils;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * A value that the browser keeps until it closes, and that only the admins of the cluster can read or write. It has an end of
+ * validity. A long one takes several cookies. Any thread.
+ */
+public final class EncryptedCookie<T> {
+    /** With the other headers, this fits into HAProxy's default buffer of 16 kB. */
+    static final int CHARS_MAX = 10_000;
+
+    /** Browsers take 4,096 bytes for a cookie with its name and attributes. */
+    private static final int PART_CHARS = 3_400;
+
+    private static final int PARTS_MAX = (CHARS_MAX + PART_CHARS - 1) / PART_CHARS;
+
+    private final String name;
+    private final Class<T> type;
+    private final CookieCipher seal;
+    private final Clock clock;
+
+    public EncryptedCookie(String name, Class<T> type, String secret, Clock clock) {
+        this.name = name;
+        this.type = type;
+        this.seal = new CookieCipher("cookie", secret);
+        this.clock = clock;
+    }
+
+    /** The number of characters that the value takes. */
+    int length(T value) {
+        return sealed(value, Long.MAX_VALUE).length();
+    }
+
+    private String sealed(T value, long untilMillis) {
+        return seal.seal(
+                JsonMapper.shared()
+                        .createObjectNode()
+                        .put("until", untilMillis)
+                        .set("value", JsonMapper.shared().valueToTree(value))
+                        .toString(),
+                name);
+    }
+
+    /** @param value at most {@link #CHARS_MAX} long */
+    public void write(T value, long untilMillis, HttpServletRequest request, HttpServletResponse response) {
+        replace(sealed(value, untilMillis), request, response);
+    }
+
+    public void clear(HttpServletRequest request, HttpServletResponse response) {
+        replace("", request, response);
+    }
+
+    private void replace(String text, HttpServletRequest request, HttpServletResponse response) {
+        for (int part = 0; part < PARTS_MAX; part++) {
+            String value = text.substring(
+                    Math.min(text.length(), part * PART_CHARS), Math.min(text.length(), (part + 1) * PART_CHARS));
+            if (!value.isEmpty() || WebUtils.getCookie(request, name(part)) != null) {
+                response.addCookie(cookie(name(part), value, request));
+            }
+        }
+    }
+
+    /** Empty if there is none, if it has expired, or if it is not from an admin of this cluster. */
+    public Optional<T> read(HttpServletRequest request) {
+        StringBuilder text = new StringBuilder();
+        for (int part = 0; part < PARTS_MAX; part++) {
+            Cookie cookie = WebUtils.getCookie(request, name(part));
+            text.append(cookie == null ? "" : cookie.getValue());
+        }
+        return seal.open(text.toString(), name)
+                .<JsonNode>map(json -> JsonMapper.shared().readTree(json))
+                .filter(content -> content.path("until").asLong() > clock.millis())
+                .map(content -> JsonMapper.shared().treeToValue(content.path("value"), type));
+    }
+
+    /** Reads the value, and removes it from the browser. */
+    public Optional<T> take(HttpServletRequest request, HttpServletResponse response) {
+        clear(request, response);
+        return read(request);
+    }
+
+    private String name(int part) {
+        return part == 0 ? name : name + "-" + part;
+    }
+
+    /** A cookie for all paths of the admin, which scripts cannot read. An empty value removes it. */
+    public static Cookie cookie(String name, String value, HttpServletRequest request) {
+        Cookie cookie = new Cookie(name, value);
+        cookie.setPath(request.getContextPath().isEmpty() ? "/" : request.getContextPath());
+        cookie.setMaxAge(value.isEmpty() ? 0 : -1);
+        cookie.setHttpOnly(true);
+        cookie.setSecure(request.isSecure());
+        cookie.setAttribute("SameSite", "Lax");
+        return cookie;
+    }
+}

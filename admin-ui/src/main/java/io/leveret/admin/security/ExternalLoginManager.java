@@ -1,0 +1,166 @@
+package io.leveret.admin.security;
+
+import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.cluster.BrokerRefusedException;
+import io.leveret.admin.cluster.BrokerUnavailableException;
+import io.leveret.admin.cluster.LoginKind;
+import io.leveret.admin.cluster.UnknownOutcomeException;
+import io.leveret.admin.sso.OidcClient;
+import io.leveret.admin.sso.ProviderException;
+import io.leveret.admin.sso.Tokens;
+import io.leveret.model.control.AuthenticatedUser;
+import io.leveret.model.control.Credentials;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.time.Clock;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.stereotype.Component;
+
+/** Begins, checks and renews the UI logins of users from LDAP, an HTTP service or an identity provider. Any thread. */
+@Component
+public class ExternalLoginManager {
+    /** A token is renewed this long before it expires, or after half of a shorter life. */
+    private static final long RENEWAL_MARGIN_MILLIS = 30_000;
+
+    private final BrokerQueries queries;
+    private final LoginStore store;
+    private final LoginSettings settings;
+    private final ObjectProvider<OidcClient> provider;
+    private final Clock clock;
+
+    ExternalLoginManager(
+            BrokerQueries queries,
+            LoginStore store,
+            LoginSettings settings,
+            ObjectProvider<OidcClient> provider,
+            Clock clock) {
+        this.queries = queries;
+        this.store = store;
+        this.settings = settings;
+        this.provider = provider;
+        this.clock = clock;
+    }
+
+    /**
+     * The login of a user whom an external backend has accepted.
+     *
+     * @param tokens null after a login with a password
+     * @throws LoginFailedException if the user may not use the UI, or if the login does not fit into cookies
+     */
+    ExternalLogin of(AuthenticatedUser user, @Nullable Tokens tokens) {
+        return of(user, tokens, clock.millis() + LoginCookie.VALIDITY.toMillis());
+    }
+
+    private ExternalLogin of(AuthenticatedUser user, @Nullable Tokens tokens, long untilMillis) {
+        AuthenticatedUser.External external = Objects.requireNonNull(user.external());
+        if (!Tag.MANAGEMENT.isGivenBy(user.tags())) {
+            throw new LoginFailedException("The user " + user.name() + " has none of the tags management, policymaker,"
+                    + " monitoring, administrator. They come from the backend " + external.backend()
+                    + ": see 'leveretctl explain_login'.");
+        }
+        ExternalLogin bare = new ExternalLogin(
+                SignedInUser.identity(user.name(), external), external.ticket(), user.stamp(), untilMillis, null);
+        return fitting(bare, tokens, renewAt(external.expiresAt()), user.name());
+    }
+
+    /** The login with as many of the tokens as fit into cookies. */
+    private ExternalLogin fitting(ExternalLogin login, @Nullable Tokens tokens, long renewAt, String user) {
+        List<ExternalLogin> choices = tokens == null
+                ? List.of(login)
+                : List.of(
+                        login.with(new ExternalLogin.Sso(tokens.refreshToken(), tokens.idToken(), renewAt)),
+                        login.with(new ExternalLogin.Sso(tokens.refreshToken(), null, renewAt)),
+                        login.with(new ExternalLogin.Sso(null, null, renewAt)));
+        return choices.stream()
+                .filter(each -> store.length(each) <= EncryptedCookie.CHARS_MAX)
+                .findFirst()
+                .orElseThrow(() -> new LoginFailedException("The login of " + user + " takes "
+                        + store.length(login) + " characters in cookies, and the limit is " + EncryptedCookie.CHARS_MAX
+                        + ". Give the user fewer scopes, or use wildcards in them."));
+    }
+
+    private long renewAt(@Nullable Long expiresAt) {
+        return expiresAt == null
+                ? Long.MAX_VALUE
+                : expiresAt - Math.min(RENEWAL_MARGIN_MILLIS, (expiresAt - clock.millis()) / 2);
+    }
+
+    /**
+     * Lets the cluster check the access token, and replaces the browser's login by the new one.
+     *
+     * @return false if the cluster refuses the token
+     * @throws LoginFailedException as {@link #of}
+     */
+    public boolean begin(Tokens tokens, HttpServletRequest request, HttpServletResponse response) {
+        Optional<ExternalLogin> login =
+                check(LoginKind.TOKEN, tokens.accessToken(), request).map(user -> of(user, tokens));
+        login.ifPresent(each -> {
+            LoginCookie.forget(request, response);
+            store.save(each, request, response);
+        });
+        return login.isPresent();
+    }
+
+    /**
+     * The user with the present rights; empty when the login has ended. Only the node's clock decides on expiry.
+     *
+     * @throws ProviderException if the token has expired, and the provider is unavailable. The login goes on when it is back.
+     */
+    public Optional<AuthenticatedUser> current(
+            ExternalLogin login, HttpServletRequest request, HttpServletResponse response) {
+        Optional<Tokens> renewed;
+        try {
+            renewed = renewed(login, request);
+        } catch (ProviderException outage) {
+            return Optional.of(byTicket(login, request).orElseThrow(() -> outage));
+        }
+        return renewed.isPresent() ? byTokens(renewed.get(), login, request, response) : byTicket(login, request);
+    }
+
+    private Optional<AuthenticatedUser> byTicket(ExternalLogin login, HttpServletRequest request) {
+        return check(LoginKind.TICKET, login.ticket(), request)
+                .filter(user -> user.stamp().equals(login.stamp()));
+    }
+
+    private Optional<AuthenticatedUser> byTokens(
+            Tokens tokens, ExternalLogin login, HttpServletRequest request, HttpServletResponse response) {
+        Optional<AuthenticatedUser> user;
+        try {
+            user = check(LoginKind.TOKEN, tokens.accessToken(), request);
+        } catch (BrokerUnavailableException | BrokerRefusedException | UnknownOutcomeException unchecked) {
+            // The provider may have revoked the old refresh token. A response has room for only one set of these
+            // cookies.
+            store.save(
+                    fitting(login, tokens, Objects.requireNonNull(login.sso()).renewAtMillis(), login.identity()),
+                    request,
+                    response);
+            throw unchecked;
+        }
+        try {
+            user.ifPresent(each -> store.save(of(each, tokens, login.untilMillis()), request, response));
+            return user;
+        } catch (LoginFailedException unusable) {
+            // The next login fails for the same reason, and shows it.
+            return Optional.empty();
+        }
+    }
+
+    private Optional<Tokens> renewed(ExternalLogin login, HttpServletRequest request) {
+        ExternalLogin.Sso sso = login.sso();
+        String refreshToken = sso == null ? null : sso.refreshToken();
+        if (sso == null || refreshToken == null || clock.millis() < sso.renewAtMillis() || settings.sso() == null) {
+            return Optional.empty();
+        }
+        return provider.getObject()
+                .renew(login.ticket(), refreshToken, RequestPaths.root(request))
+                .map(fresh -> new Tokens(fresh.accessToken(), fresh.refreshToken(), sso.idToken()));
+    }
+
+    private Optional<AuthenticatedUser> check(LoginKind kind, String secret, HttpServletRequest request) {
+        return queries.authenticate(kind, new Credentials("", secret, request.getRemoteAddr()));
+    }
+}

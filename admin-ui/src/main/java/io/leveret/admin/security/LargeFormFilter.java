@@ -1,0 +1,66 @@
+package io.leveret.admin.security;
+
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.MediaType;
+import org.springframework.security.core.context.SecurityContextHolder;
+import org.springframework.security.web.authentication.RememberMeServices;
+import org.springframework.web.filter.OncePerRequestFilter;
+
+/**
+ * Lets only users who are logged in send large forms, and only as many at a time as {@link RequestBodyLimiter} has room for. It
+ * runs before the check of a form's token, for which Tomcat reads the whole form.
+ */
+final class LargeFormFilter extends OncePerRequestFilter {
+    /** What a form of unknown length may have: {@code max-request-size} in application.yaml. */
+    private static final long BYTES_MAX = 41 << 20;
+
+    private final RequestBodyLimiter memory;
+    private final RememberMeServices loginCookie;
+
+    LargeFormFilter(RequestBodyLimiter memory, RememberMeServices loginCookie) {
+        this.memory = memory;
+        this.loginCookie = loginCookie;
+    }
+
+    @Override
+    protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
+            throws ServletException, IOException {
+        boolean isChunked = request.getHeader(HttpHeaders.TRANSFER_ENCODING) != null;
+        long bytes = isChunked ? Math.min(BYTES_MAX, memory.bodyBytesMax()) : request.getContentLengthLong();
+        if (bytes > RequestBodyLimiter.SMALL_BYTES && !isLoggedIn(request, response)) {
+            refuse(
+                    response,
+                    isChunked ? 411 : 413,
+                    "without a login a form needs a Content-Length of at most " + RequestBodyLimiter.SMALL_BYTES
+                            + " bytes. Log in, and send it again");
+            return;
+        }
+        try (RequestBodyLimiter.Reservation share = memory.share()) {
+            try {
+                share.take(bytes);
+            } catch (RequestBodyLimiter.RefusedException refused) {
+                refuse(response, refused.status(), String.valueOf(refused.getMessage()));
+                return;
+            }
+            chain.doFilter(request, response);
+        }
+    }
+
+    /** The session may be that of another admin. */
+    private boolean isLoggedIn(HttpServletRequest request, HttpServletResponse response) {
+        return SecurityContextHolder.getContext().getAuthentication() != null
+                || loginCookie.autoLogin(request, response) != null;
+    }
+
+    /** Not by an error page, which might read the form. */
+    private static void refuse(HttpServletResponse response, int status, String reason) throws IOException {
+        response.setStatus(status);
+        response.setContentType(MediaType.TEXT_PLAIN_VALUE);
+        response.getWriter().print("The form was not read: " + reason + ".\n");
+    }
+}

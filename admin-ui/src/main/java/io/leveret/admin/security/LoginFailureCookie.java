@@ -1,0 +1,36 @@
+package io.leveret.admin.security;
+
+import io.leveret.admin.cluster.ClusterSettings;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Optional;
+import org.springframework.stereotype.Component;
+
+/** Carries the reason of a failure to the login page in a cookie. In the URL, anybody could make that page show any text. */
+@Component
+public class LoginFailureCookie {
+    private static final Duration VALIDITY = Duration.ofMinutes(5);
+    private static final int CHARS_MAX = 600;
+
+    private final EncryptedCookie<String> cookie;
+    private final Clock clock;
+
+    LoginFailureCookie(ClusterSettings cluster, Clock clock) {
+        this.cookie = new EncryptedCookie<>("leveret-failure", String.class, cluster.sharedSecret(), clock);
+        this.clock = clock;
+    }
+
+    /** Redirects to the login page, which shows the sentence. */
+    public void show(String sentence, HttpServletRequest request, HttpServletResponse response) throws IOException {
+        String cut = sentence.length() > CHARS_MAX ? sentence.substring(0, CHARS_MAX) + "…" : sentence;
+        cookie.write(cut, clock.millis() + VALIDITY.toMillis(), request, response);
+        response.sendRedirect(request.getContextPath() + "/login?error=reason");
+    }
+
+    public Optional<String> take(HttpServletRequest request, HttpServletResponse response) {
+        return cookie.take(request, response);
+    }
+}

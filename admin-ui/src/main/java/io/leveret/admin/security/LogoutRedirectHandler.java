@@ -1,0 +1,56 @@
+package io.leveret.admin.security;
+
+import io.leveret.admin.sso.OidcClient;
+import io.leveret.admin.sso.ProviderException;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.http.MediaType;
+import org.springframework.security.core.Authentication;
+import org.springframework.security.web.authentication.logout.LogoutSuccessHandler;
+import org.springframework.stereotype.Component;
+import org.springframework.web.util.HtmlUtils;
+
+/** Leads a browser on after its logout: to the login page, or first to the identity provider, whose session must end too. */
+@Component
+class LogoutRedirectHandler implements LogoutSuccessHandler {
+    private final LoginSettings settings;
+    private final ObjectProvider<OidcClient> provider;
+
+    LogoutRedirectHandler(LoginSettings settings, ObjectProvider<OidcClient> provider) {
+        this.settings = settings;
+        this.provider = provider;
+    }
+
+    @Override
+    public void onLogoutSuccess(
+            HttpServletRequest request, HttpServletResponse response, @Nullable Authentication ended)
+            throws IOException {
+        ExternalLogin.Sso sso =
+                ended != null && ended.getPrincipal() instanceof ExternalLogin login ? login.sso() : null;
+        try {
+            Optional<String> url = sso == null || settings.sso() == null
+                    ? Optional.empty()
+                    : provider.getObject().logoutUrl(sso.idToken(), RequestPaths.root(request) + "/");
+            if (url.isPresent()) {
+                leaveFor(url.get(), response);
+            } else {
+                response.sendRedirect(request.getContextPath() + "/login?out");
+            }
+        } catch (ProviderException unreachable) {
+            response.sendRedirect(request.getContextPath() + "/login?out=here");
+        }
+    }
+
+    /** Browsers apply {@code form-action 'self'} to every redirect after a form, but not to a refresh. */
+    private static void leaveFor(String url, HttpServletResponse response) throws IOException {
+        response.setHeader("Refresh", "0; url=" + url);
+        response.setContentType(MediaType.TEXT_HTML_VALUE);
+        response.getWriter()
+                .print("<!DOCTYPE html><html lang=\"en\"><title>Log out</title><a href=\"" + HtmlUtils.htmlEscape(url)
+                        + "\">Log out at the identity provider</a></html>\n");
+    }
+}

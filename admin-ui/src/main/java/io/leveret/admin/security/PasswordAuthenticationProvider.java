@@ -1,0 +1,62 @@
+package io.leveret.admin.security;
+
+import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.cluster.BrokerRefusedException;
+import io.leveret.admin.cluster.BrokerUnavailableException;
+import io.leveret.admin.cluster.LoginKind;
+import io.leveret.model.control.AuthenticatedUser;
+import io.leveret.model.control.Credentials;
+import java.util.List;
+import org.springframework.security.authentication.AuthenticationProvider;
+import org.springframework.security.authentication.BadCredentialsException;
+import org.springframework.security.authentication.InsufficientAuthenticationException;
+import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
+import org.springframework.security.core.Authentication;
+import org.springframework.security.web.authentication.WebAuthenticationDetails;
+import org.springframework.stereotype.Component;
+
+/** Lets the cluster check the password from the login form. Spring finds this bean; naming it again would check a wrong one twice. */
+@Component
+class PasswordAuthenticationProvider implements AuthenticationProvider {
+    private final BrokerQueries queries;
+    private final ExternalLoginManager external;
+    private final LoginSettings settings;
+
+    PasswordAuthenticationProvider(BrokerQueries queries, ExternalLoginManager external, LoginSettings settings) {
+        this.queries = queries;
+        this.external = external;
+        this.settings = settings;
+    }
+
+    @Override
+    public Authentication authenticate(Authentication given) {
+        if (!settings.hasPasswordForm()) {
+            throw new LoginFailedException("Logins with a password are disabled.");
+        }
+        AuthenticatedUser answer = checked(given);
+        if (answer.external() != null) {
+            return LoginStore.authentication(external.of(answer, null));
+        }
+        SignedInUser user = SignedInUser.of(answer, queries);
+        if (!user.has(Tag.MANAGEMENT)) {
+            throw new InsufficientAuthenticationException("The user has no tag for the management UI.");
+        }
+        return UsernamePasswordAuthenticationToken.authenticated(user, null, List.of());
+    }
+
+    private AuthenticatedUser checked(Authentication given) {
+        String peer = given.getDetails() instanceof WebAuthenticationDetails details ? details.getRemoteAddress() : "";
+        Credentials credentials = new Credentials(given.getName(), String.valueOf(given.getCredentials()), peer);
+        try {
+            return queries.authenticate(LoginKind.PASSWORD, credentials)
+                    .orElseThrow(() -> new BadCredentialsException("The user name or the password is wrong."));
+        } catch (BrokerUnavailableException | BrokerRefusedException unknown) {
+            throw LoginFailedException.unchecked(unknown);
+        }
+    }
+
+    @Override
+    public boolean supports(Class<?> type) {
+        return UsernamePasswordAuthenticationToken.class.isAssignableFrom(type);
+    }
+}

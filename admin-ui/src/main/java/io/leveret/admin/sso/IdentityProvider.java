@@ -1,0 +1,131 @@
+package io.leveret.admin.sso;
+
+import com.nimbusds.jose.jwk.JWKSet;
+import java.net.URI;
+import java.text.ParseException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
+import org.springframework.security.oauth2.client.oidc.authentication.OidcIdTokenValidator;
+import org.springframework.security.oauth2.client.registration.ClientRegistration;
+import org.springframework.security.oauth2.core.AuthorizationGrantType;
+import org.springframework.security.oauth2.core.ClientAuthenticationMethod;
+import org.springframework.security.oauth2.core.OAuth2AuthorizationException;
+import org.springframework.security.oauth2.core.oidc.OidcScopes;
+import org.springframework.security.oauth2.jose.jws.SignatureAlgorithm;
+import org.springframework.security.oauth2.jwt.JwtDecoder;
+import org.springframework.security.oauth2.jwt.NimbusJwtDecoder;
+import org.springframework.web.client.RestClient;
+import org.springframework.web.client.RestClientException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * An identity provider, as its discovery document describes it. Spring's own discovery takes neither a CA nor another URL.
+ *
+ * @param endSessionUrl null if the provider has no logout
+ */
+record IdentityProvider(
+        ClientRegistration registration,
+        String keysUrl,
+        @Nullable String endSessionUrl,
+        RestClient http) {
+
+    static IdentityProvider discover(SsoSettings settings, RestClient http) {
+        String url = settings.discoveryUrl();
+        JsonNode document;
+        try {
+            document = JsonMapper.shared().readTree(get(http, url));
+        } catch (JacksonException notJson) {
+            throw new ProviderException(url + " is no discovery document. Check management.oauth_provider_url.");
+        }
+        Set<String> scopes = new LinkedHashSet<>(List.of(OidcScopes.OPENID));
+        scopes.addAll(settings.scopes());
+        ClientRegistration registration = ClientRegistration.withRegistrationId("sso")
+                .clientId(settings.clientId())
+                .clientSecret(settings.clientSecret())
+                .clientAuthenticationMethod(method(settings, document.path("token_endpoint_auth_methods_supported")))
+                .authorizationGrantType(AuthorizationGrantType.AUTHORIZATION_CODE)
+                // Each request replaces it, because only that tells how the browser reaches the admin.
+                .redirectUri("{baseUrl}")
+                .scope(scopes)
+                .issuerUri(address(document, "issuer", url))
+                .authorizationUri(address(document, "authorization_endpoint", url))
+                .tokenUri(address(document, "token_endpoint", url))
+                .build();
+        String logout = "end_session_endpoint";
+        return new IdentityProvider(
+                registration,
+                address(document, "jwks_uri", url),
+                document.hasNonNull(logout) ? address(document, logout, url) : null,
+                http);
+    }
+
+    /** RabbitMQ's UI sends the secret in the form, so that is how clients are registered. */
+    private static ClientAuthenticationMethod method(SsoSettings settings, JsonNode supported) {
+        if (settings.clientSecret().isEmpty()) {
+            return ClientAuthenticationMethod.NONE;
+        }
+        return supported.isEmpty() || supported.toString().contains("client_secret_post")
+                ? ClientAuthenticationMethod.CLIENT_SECRET_POST
+                : ClientAuthenticationMethod.CLIENT_SECRET_BASIC;
+    }
+
+    private static String address(JsonNode document, String member, String source) {
+        String url = document.path(member).asString("");
+        if (!SsoSettings.isUrl(url)) {
+            throw new ProviderException("The discovery document " + source + " has no valid " + member + ".");
+        }
+        return url;
+    }
+
+    private static String get(RestClient http, String url) {
+        try {
+            return Objects.requireNonNullElse(
+                    http.get().uri(URI.create(url)).retrieve().body(String.class), "");
+        } catch (RestClientException | OAuth2AuthorizationException refused) {
+            throw new ProviderException("The identity provider refused to serve " + url + ": " + refused.getMessage());
+        }
+    }
+
+    /** Whether it is the v2 endpoint of Entra ID, which refuses the parameter {@code resource} on an error page of its own. */
+    boolean isEntra() {
+        return String.valueOf(registration.getProviderDetails().getIssuerUri()).matches(".*/v2\\.0/?");
+    }
+
+    /**
+     * The client for the token endpoint. RabbitMQ's UI is registered at Entra ID as a single-page application, whose requests need
+     * an {@code PublishId}. Other providers get none, because they would compare it with a list that may be empty.
+     *
+     * @param adminUrl any URL under which the browser reaches the admin
+     */
+    RestClient tokenHttp(String adminUrl) {
+        boolean isPublic = registration.getClientAuthenticationMethod().equals(ClientAuthenticationMethod.NONE);
+        return isPublic && isEntra()
+                ? http.mutate()
+                        .defaultHeader(HttpHeaders.ORIGIN, adminUrl.replaceFirst("(//[^/]*).*", "$1"))
+                        .build()
+                : http;
+    }
+
+    /** It fetches the keys for each token. Logins are rare, and a new key counts at once. */
+    JwtDecoder idTokenDecoder() {
+        NimbusJwtDecoder decoder = NimbusJwtDecoder.withJwkSource((selector, context) -> selector.select(keys()))
+                .jwsAlgorithms(accepted -> accepted.addAll(List.of(SignatureAlgorithm.values())))
+                .build();
+        decoder.setJwtValidator(new OidcIdTokenValidator(registration));
+        return decoder;
+    }
+
+    private JWKSet keys() {
+        try {
+            return JWKSet.parse(get(http, keysUrl));
+        } catch (ParseException e) {
+            throw new ProviderException(keysUrl + " is no JWKS: " + e.getMessage());
+        }
+    }
+}

@@ -1,5 +1,0 @@
-/** The replication between an active and a passive cluster. */
-@NullMarked
-package io.leveret.admin.standby;
-
-import org.jspecify.annotations.NullMarked;

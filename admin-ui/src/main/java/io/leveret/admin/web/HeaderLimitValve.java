@@ -1,0 +1,43 @@
+package io.leveret.admin.web;
+
+import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.Objects;
+import org.apache.catalina.connector.Request;
+import org.apache.catalina.connector.Response;
+import org.apache.catalina.valves.ValveBase;
+import org.springframework.http.HttpHeaders;
+
+/**
+ * Tomcat has one limit for the URL and all headers, which must be high for tokens and logins in cookies. This keeps the rest
+ * small, because it is passed on to nodes, sessions and the history. Any thread.
+ */
+final class HeaderLimitValve extends ValveBase {
+    private static final int CHARS_MAX = 8 << 10;
+
+    HeaderLimitValve() {
+        super(true);
+    }
+
+    @Override
+    public void invoke(Request request, Response response) throws IOException, ServletException {
+        int length = Objects.toString(request.getRequestURI(), "").length()
+                + Objects.toString(request.getQueryString(), "").length();
+        for (String name : Collections.list(request.getHeaderNames())) {
+            if (!name.equalsIgnoreCase(HttpHeaders.AUTHORIZATION) && !name.equalsIgnoreCase(HttpHeaders.COOKIE)) {
+                length += name.length()
+                        + String.join("", Collections.list(request.getHeaders(name)))
+                                .length();
+            }
+        }
+        if (length <= CHARS_MAX) {
+            getNext().invoke(request, response);
+            return;
+        }
+        response.setStatus(HttpServletResponse.SC_BAD_REQUEST);
+        response.setContentType("text/plain");
+        response.getWriter().print("The URL and the headers exceed the limit of " + CHARS_MAX + " bytes.\n");
+    }
+}

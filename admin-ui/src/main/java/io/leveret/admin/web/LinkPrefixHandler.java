@@ -1,0 +1,78 @@
+package io.leveret.admin.web;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.thymeleaf.TemplateEngine;
+import org.thymeleaf.context.IExpressionContext;
+import org.thymeleaf.context.IWebContext;
+import org.thymeleaf.dialect.AbstractDialect;
+import org.thymeleaf.dialect.IPostProcessorDialect;
+import org.thymeleaf.engine.AbstractTemplateHandler;
+import org.thymeleaf.linkbuilder.StandardLinkBuilder;
+import org.thymeleaf.model.IOpenElementTag;
+import org.thymeleaf.model.IProcessableElementTag;
+import org.thymeleaf.model.IStandaloneElementTag;
+import org.thymeleaf.postprocessor.IPostProcessor;
+import org.thymeleaf.postprocessor.PostProcessor;
+import org.thymeleaf.templatemode.TemplateMode;
+
+/** Puts the path prefix before each link of a page as it is written out. So templates and rows write links from the root. */
+public final class LinkPrefixHandler extends AbstractTemplateHandler {
+    private static final List<String> LINKS = List.of("href", "src", "action", "formaction");
+
+    static void addTo(TemplateEngine engine) {
+        engine.addDialect(new Dialect());
+        // Otherwise links of the form @{/path} would get the prefix twice.
+        engine.setLinkBuilder(new StandardLinkBuilder() {
+            @Override
+            protected String computeContextPath(
+                    IExpressionContext context, String base, Map<String, Object> parameters) {
+                return "";
+            }
+        });
+    }
+
+    @Override
+    public void handleOpenElement(IOpenElementTag tag) {
+        super.handleOpenElement(prefixed(tag));
+    }
+
+    @Override
+    public void handleStandaloneElement(IStandaloneElementTag tag) {
+        super.handleStandaloneElement(prefixed(tag));
+    }
+
+    private <T extends IProcessableElementTag> T prefixed(T tag) {
+        String prefix = getContext() instanceof IWebContext web
+                ? web.getExchange().getRequest().getApplicationPath()
+                : "";
+        if (prefix == null || prefix.isEmpty()) {
+            return tag;
+        }
+        T changed = tag;
+        for (String name : LINKS) {
+            String link = tag.getAttributeValue(name);
+            if (link != null && link.startsWith("/")) {
+                changed = getContext().getModelFactory().setAttribute(changed, name, prefix + link);
+            }
+        }
+        return changed;
+    }
+
+    private static final class Dialect extends AbstractDialect implements IPostProcessorDialect {
+        Dialect() {
+            super("prefixed links");
+        }
+
+        @Override
+        public int getDialectPostProcessorPrecedence() {
+            return 0;
+        }
+
+        @Override
+        public Set<IPostProcessor> getPostProcessors() {
+            return Set.of(new PostProcessor(TemplateMode.HTML, LinkPrefixHandler.class, 0));
+        }
+    }
+}

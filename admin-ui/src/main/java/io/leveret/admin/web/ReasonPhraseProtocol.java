@@ -1,0 +1,79 @@
+package io.leveret.admin.web;
+
+import io.leveret.model.server.AnyHostName;
+import java.lang.reflect.Field;
+import java.nio.charset.StandardCharsets;
+import org.apache.coyote.Processor;
+import org.apache.coyote.Response;
+import org.apache.coyote.http11.Http11OutputBuffer;
+import org.apache.coyote.http11.Http11Processor;
+import org.apache.coyote.http11.OutputFilter;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.http.HttpStatus;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Tomcat's HTTP/1.1 with a reason phrase in the status line: {@code 204 No Content}. Scripts and Go clients of RabbitMQ
+ * compare it. Tomcat has no setting for this, so a private field is replaced. If a later Tomcat lacks that field, the admin
+ * logs a warning and answers without the phrases, and {@code ReasonPhraseProtocolTest} fails.
+ */
+public final class ReasonPhraseProtocol extends AnyHostName {
+    private static final String LINE_END = "\r\n";
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReasonPhraseProtocol.class);
+
+    private final @Nullable Field output;
+
+    /** Tomcat calls this by reflection. */
+    public ReasonPhraseProtocol() {
+        this("outputBuffer");
+    }
+
+    ReasonPhraseProtocol(String field) {
+        output = find(field);
+    }
+
+    private static @Nullable Field find(String name) {
+        Field field = ReflectionUtils.findField(Http11Processor.class, name, Http11OutputBuffer.class);
+        if (field == null || !field.trySetAccessible()) {
+            LOG.warn(
+                    "Status lines have no reason phrase, because this Tomcat has no accessible field Http11Processor.{}",
+                    name);
+            return null;
+        }
+        return field;
+    }
+
+    @Override
+    protected Processor createProcessor() {
+        Processor processor = super.createProcessor();
+        if (output != null && ReflectionUtils.getField(output, processor) instanceof Http11OutputBuffer plain) {
+            Response response = processor.getRequest().getResponse();
+            Http11OutputBuffer worded = new ReasonPhraseOutputBuffer(response, getMaxHttpResponseHeaderSize());
+            for (OutputFilter each : plain.getFilters()) {
+                worded.addFilter(each);
+            }
+            ReflectionUtils.setField(output, processor, worded);
+            response.setOutputBuffer(worded);
+        }
+        return processor;
+    }
+
+    private static final class ReasonPhraseOutputBuffer extends Http11OutputBuffer {
+        ReasonPhraseOutputBuffer(Response response, int headerBytesMax) {
+            super(response, headerBytesMax);
+        }
+
+        @Override
+        public void sendStatus(int status) {
+            super.sendStatus(status);
+            HttpStatus known = HttpStatus.resolve(status);
+            if (known != null) {
+                headerBuffer.position(headerBuffer.position() - LINE_END.length());
+                write((known.getReasonPhrase() + LINE_END).getBytes(StandardCharsets.US_ASCII));
+            }
+        }
+    }
+}

@@ -1,0 +1,160 @@
+package io.leveret.admin.web.api;
+
+import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.cluster.LoginKind;
+import io.leveret.admin.security.LoginSettings;
+import io.leveret.admin.security.PublicEndpoint;
+import io.leveret.admin.security.RequiresTag;
+import io.leveret.admin.security.SignedInUser;
+import io.leveret.admin.security.Tag;
+import io.leveret.model.control.AuthenticatedUser;
+import io.leveret.model.control.Credentials;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpMethod;
+import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
+import org.springframework.security.core.context.SecurityContextHolder;
+import org.springframework.stereotype.Component;
+import org.springframework.web.method.HandlerMethod;
+import org.springframework.web.servlet.HandlerInterceptor;
+import org.springframework.web.servlet.HandlerMapping;
+
+/**
+ * Authenticates every request to the HTTP API, and checks the user's tags and access to the vhost.
+ *
+ * <p>This happens after the handler is chosen. Clients of this API expect 404 for an unknown path and 405 for a wrong
+ * method, also without a login. A denied request gets 401, and a change that comes from another web site gets 403.
+ */
+@Component
+public class ApiAccessInterceptor implements HandlerInterceptor {
+    private static final String BASIC = "Basic ";
+    private static final String BEARER = "Bearer ";
+    private static final String REALM = "realm=\"RabbitMQ Management\"";
+
+    private final BrokerQueries queries;
+    private final LoginSettings settings;
+
+    public ApiAccessInterceptor(BrokerQueries queries, LoginSettings settings) {
+        this.settings = settings;
+        this.queries = queries;
+    }
+
+    @Override
+    public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler) {
+        if (!(handler instanceof HandlerMethod method)
+                || method.hasMethodAnnotation(PublicEndpoint.class)
+                || HttpMethod.OPTIONS.matches(request.getMethod())) {
+            return true;
+        }
+        CrossSiteGuard.refuseChange(request);
+        String authorization = request.getHeader(HttpHeaders.AUTHORIZATION);
+        if (authorization == null) {
+            response.setStatus(HttpServletResponse.SC_UNAUTHORIZED);
+            response.setHeader(HttpHeaders.WWW_AUTHENTICATE, usualScheme() + REALM);
+            return false;
+        }
+        SignedInUser user = authenticated(authorization, request.getRemoteAddr());
+        SecurityContextHolder.getContext()
+                .setAuthentication(UsernamePasswordAuthenticationToken.authenticated(user, null, List.of()));
+        checkTags(user, method);
+        checkVhost(user, method, request);
+        DryRun.refuseUnlessHonoured(request, method);
+        return true;
+    }
+
+    private SignedInUser authenticated(String authorization, String peerHost) {
+        Optional<AuthenticatedUser> user = Optional.empty();
+        boolean isBearer = has(authorization, BEARER);
+        if (isBearer) {
+            user = queries.authenticate(
+                    LoginKind.TOKEN,
+                    token(authorization.substring(BEARER.length()).strip(), peerHost));
+        } else if (has(authorization, BASIC)) {
+            if (!settings.hasBasicAuth()) {
+                throw denied("HTTP access denied: basic auth disabled");
+            }
+            user = queries.authenticate(
+                    LoginKind.PASSWORD,
+                    credentials(authorization.substring(BASIC.length()).strip(), peerHost));
+        }
+        String challenge = (isBearer ? BEARER : usualScheme()) + REALM;
+        return SignedInUser.of(
+                user.orElseThrow(() -> new ApiException(401, "not_authorized", "Login failed")
+                        .header(HttpHeaders.WWW_AUTHENTICATE, challenge)),
+                queries);
+    }
+
+    private String usualScheme() {
+        return settings.hasBasicAuth() ? BASIC : BEARER;
+    }
+
+    private static boolean has(String authorization, String scheme) {
+        return authorization.regionMatches(true, 0, scheme, 0, scheme.length());
+    }
+
+    private static Credentials token(String token, String peerHost) {
+        if (token.length() > Credentials.SECRET_BYTES_MAX) {
+            throw ApiException.badRequest("the token exceeds the limit of " + Credentials.SECRET_BYTES_MAX + " bytes");
+        }
+        return new Credentials("", token, peerHost);
+    }
+
+    private static Credentials credentials(String encoded, String peerHost) {
+        try {
+            String pair = new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8);
+            int colon = pair.indexOf(':');
+            if (colon >= 0) {
+                return new Credentials(pair.substring(0, colon), pair.substring(colon + 1), peerHost);
+            }
+        } catch (IllegalArgumentException notBase64) {
+            // The exception below covers this case and a missing colon.
+        }
+        throw new ApiException(400, "bad_request", "invalid Authorization header (expected base64 of name:password)");
+    }
+
+    private static void checkTags(SignedInUser user, HandlerMethod method) {
+        if (!user.has(Tag.MANAGEMENT)) {
+            throw denied("Not management user");
+        }
+        RequiresTag needs = needs(method);
+        if (needs == null || user.has(needs.value())) {
+            return;
+        }
+        throw denied(
+                switch (needs.value()) {
+                    case ADMINISTRATOR -> "Not administrator user";
+                    case MONITORING -> "Not monitor user";
+                    case POLICYMAKER, MANAGEMENT -> "User not authorised to access object";
+                });
+    }
+
+    @SuppressWarnings("unchecked")
+    private static void checkVhost(SignedInUser user, HandlerMethod method, HttpServletRequest request) {
+        Map<String, String> variables =
+                (Map<String, String>) request.getAttribute(HandlerMapping.URI_TEMPLATE_VARIABLES_ATTRIBUTE);
+        String vhost = variables == null ? null : variables.get("vhost");
+        if (vhost != null && !user.maySee(vhost)) {
+            RequiresTag needs = needs(method);
+            boolean isPolicy = needs != null && needs.value() == Tag.POLICYMAKER;
+            throw denied(
+                    isPolicy ? "User not authorised to access object" : "User not authorised to access virtual host");
+        }
+    }
+
+    public static @Nullable RequiresTag needs(HandlerMethod method) {
+        RequiresTag own = method.getMethodAnnotation(RequiresTag.class);
+        return own != null ? own : method.getBeanType().getAnnotation(RequiresTag.class);
+    }
+
+    /** Status 401 with this reason. */
+    public static ApiException denied(String reason) {
+        return new ApiException(401, "not_authorised", reason);
+    }
+}

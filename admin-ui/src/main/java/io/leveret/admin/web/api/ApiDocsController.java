@@ -1,0 +1,46 @@
+package io.leveret.admin.web.api;
+
+import io.leveret.admin.security.PublicEndpoint;
+import jakarta.servlet.http.HttpServletRequest;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.stream.Collectors;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
+import org.springframework.http.ResponseEntity;
+import org.springframework.stereotype.Controller;
+import org.springframework.ui.Model;
+import org.springframework.web.bind.annotation.GetMapping;
+
+/** Describes the HTTP API for people and in OpenAPI, and redirects from the addresses of RabbitMQ's page. */
+@Controller
+class ApiDocsController {
+    private static final String PAGE = "/api/index.html";
+
+    @GetMapping({"/api", "/doc/stats.html"})
+    @PublicEndpoint
+    ResponseEntity<Void> elsewhere(HttpServletRequest request) {
+        return ResponseEntity.status(HttpStatus.MOVED_PERMANENTLY)
+                .header(HttpHeaders.LOCATION, request.getContextPath() + PAGE)
+                .build();
+    }
+
+    @GetMapping(PAGE)
+    @PublicEndpoint
+    String page(Model model) throws IOException {
+        model.addAttribute(
+                "topics",
+                Operation.all().stream()
+                        .collect(Collectors.groupingBy(Operation::topic, LinkedHashMap::new, Collectors.toList())));
+        return "api";
+    }
+
+    @GetMapping("/api/openapi.json")
+    @PublicEndpoint
+    ResponseEntity<Object> description(HttpServletRequest request) throws IOException {
+        return ResponseEntity.ok()
+                .contentType(MediaType.APPLICATION_JSON)
+                .body(OpenApiGenerator.of(Operation.all(), request.getContextPath()));
+    }
+}

@@ -1,0 +1,55 @@
+package io.leveret.admin.web.api;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** A request to the HTTP API that the admin itself refuses. */
+public final class ApiException extends RuntimeException {
+    private final int status;
+    private final String error;
+    private final transient Object reason;
+    private final transient Map<String, String> headers = new LinkedHashMap<>();
+
+    /** @param reason a sentence, or a list of words where RabbitMQ answers with one */
+    public ApiException(int status, String error, Object reason) {
+        super(reason.toString());
+        this.status = status;
+        this.error = error;
+        this.reason = reason;
+    }
+
+    public static ApiException badRequest(Object reason) {
+        return new ApiException(400, "bad_request", reason);
+    }
+
+    public static ApiException notFound() {
+        return new ApiException(404, "Object Not Found", "Not Found");
+    }
+
+    /** The value, or a 404 when there is none. */
+    public static <T> T found(Optional<T> object) {
+        return object.orElseThrow(ApiException::notFound);
+    }
+
+    /** Adds a header to the answer. */
+    public ApiException header(String name, String value) {
+        headers.put(name, value);
+        return this;
+    }
+
+    int status() {
+        return status;
+    }
+
+    Map<String, String> headers() {
+        return headers;
+    }
+
+    Map<String, Object> body() {
+        Map<String, Object> body = new LinkedHashMap<>();
+        body.put("error", error);
+        body.put("reason", reason);
+        return body;
+    }
+}

@@ -1,0 +1,24 @@
+package io.leveret.admin.web.form;
+
+import jakarta.servlet.http.HttpServletRequest;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+import org.springframework.web.servlet.FlashMap;
+import org.springframework.web.servlet.support.SessionFlashMapManager;
+import org.springframework.web.util.UriUtils;
+
+/**
+ * Keeps values in the session for the page after a redirect, also when its path has an encoded slash. Spring
+ * stores the decoded path, so this class decodes the path of the request before it compares them.
+ */
+final class DecodingFlashMapManager extends SessionFlashMapManager {
+    @Override
+    protected boolean isFlashMapForRequest(FlashMap flashMap, HttpServletRequest request) {
+        String expected = flashMap.getTargetRequestPath();
+        return expected == null || expected.equals(decoded(request.getRequestURI()));
+    }
+
+    static @Nullable String decoded(@Nullable String path) {
+        return path == null ? null : UriUtils.decode(path, StandardCharsets.UTF_8);
+    }
+}

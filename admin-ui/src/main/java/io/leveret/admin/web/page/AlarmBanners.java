@@ -1,0 +1,98 @@
+package io.leveret.admin.web.page;
+
+import io.leveret.admin.cluster.ClusterState;
+import io.leveret.admin.safety.Advice;
+import io.leveret.admin.web.text.Formats;
+import io.leveret.model.view.BrokenLink;
+import io.leveret.model.view.NodeFigures;
+import io.leveret.model.view.NodeView;
+import io.leveret.model.view.SafetyReason;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Alarms, pauses and broken links of nodes. Every page shows their titles; the overview and the pages of nodes also explain them. */
+public final class AlarmBanners {
+    private static final String LAST_RESORT =
+            "Only if the others are really down and cannot be started in time, run leveretctl stop_app, force_boot "
+                    + "and start_app on one node: see docs/operating/recovery.md.";
+
+    private AlarmBanners() {}
+
+    /** A title in bold, and its explanation. */
+    public record Banner(String title, String text) {}
+
+    /** The banners of the cluster. Without a majority one banner stands for all paused nodes. */
+    public static List<Banner> of(ClusterState cluster) {
+        if (cluster.hasMajority()) {
+            return of(cluster.nodes(), cluster, true);
+        }
+        List<Banner> banners = new ArrayList<>();
+        banners.add(new Banner(
+                "The cluster has no majority and is paused",
+                "No queue takes or delivers messages, and nothing can be changed. "
+                        + Advice.of(SafetyReason.NO_MAJORITY, cluster)
+                        + " The cluster resumes automatically when a majority of its nodes reach each other. "
+                        + LAST_RESORT));
+        banners.addAll(of(cluster.nodes(), cluster, false));
+        return banners;
+    }
+
+    /** The banners of one node. */
+    public static List<Banner> ofNode(NodeView node, ClusterState cluster) {
+        return of(List.of(node), cluster, true);
+    }
+
+    private static List<Banner> of(List<NodeView> nodes, ClusterState cluster, boolean isPauseShown) {
+        List<Banner> banners = new ArrayList<>();
+        for (BrokenLink link : cluster.brokenLinks()) {
+            if (nodes.stream().map(NodeView::name).anyMatch(link::involves)) {
+                banners.add(new Banner(
+                        cluster.shortName(link.node()) + " and " + cluster.shortName(link.peer())
+                                + " cannot reach each other",
+                        "Both are running, but " + link.cause()
+                                + ". Clients of either node cannot use the queues that the other" + " leads. "
+                                + BrokenLink.ADVICE + " leveretctl cluster_status lists the unreachable ports."));
+            }
+        }
+        for (NodeView node : nodes) {
+            String name = cluster.shortName(node.name());
+            NodeFigures figures = node.figures();
+            boolean isDiskHanging = figures != null && Boolean.TRUE.equals(figures.isDiskHanging());
+            if (isDiskHanging) {
+                banners.add(
+                        new Banner(
+                                "The disk of " + name + " is not responding",
+                                "The node is suspended, and its queues move to other nodes. It resumes automatically when the disk responds."));
+            } else if (isPauseShown && node.isRunning() && node.isPaused()) {
+                banners.add(new Banner(
+                        name + " has no majority and is paused",
+                        "It closed its client connections and confirms nothing until the other nodes are back. "
+                                + LAST_RESORT));
+            }
+            if (figures == null) {
+                continue;
+            }
+            if (Boolean.TRUE.equals(figures.isMemoryAlarm())) {
+                banners.add(new Banner("Memory alarm on " + name + ": publishers are blocked", memory(figures)));
+            }
+            if (Boolean.TRUE.equals(figures.isDiskAlarm())) {
+                banners.add(new Banner(
+                        "Disk alarm on " + name + ": publishers are blocked",
+                        Formats.bytes(figures.diskFree()) + " free, limit " + Formats.bytes(figures.diskFreeLimit())
+                                + ". Consumers are not affected. The alarm ends when more than the limit is free."));
+            }
+        }
+        return banners;
+    }
+
+    private static String memory(NodeFigures figures) {
+        Long used = figures.memoryUsed();
+        Long limit = figures.memoryLimit();
+        if (used != null && limit != null && used <= limit) {
+            return "The heap is full. Consumers are not affected. The alarm ends when they have freed some of it."
+                    + " For a larger heap, raise -Xmx in LEVERET_JAVA_OPTS.";
+        }
+        return Formats.bytes(used) + " used, limit " + Formats.bytes(limit)
+                + ". Consumers are not affected. The alarm ends when the memory in use is below the limit.";
+    }
+}

@@ -1,0 +1,64 @@
+package io.leveret.admin.web.page;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.web.util.UriUtils;
+
+/**
+ * An object that a page has looked for in vain.
+ *
+ * @param vhost empty for an object of the whole cluster
+ */
+record NotFoundObject(Kind kind, String vhost, String name) {
+    private static final String DELETED = "Check the spelling. It may also have been deleted.";
+    private static final String CLOSED = "It has probably been closed. A client that reconnects gets a new name.";
+
+    /** By the first segment of the path in the control API. */
+    private static final Map<String, Kind> KINDS = Map.of(
+            "queues",
+                    new Kind(
+                            "queue",
+                            true,
+                            "/queues",
+                            "Check the spelling. A client may also have deleted it, or it has expired or ended with its client."),
+            "exchanges", new Kind("exchange", true, "/exchanges", DELETED),
+            "policies", new Kind("policy", true, "/policies", DELETED),
+            "operator-policies", new Kind("operator policy", true, "/operator-policies", DELETED),
+            "connections", new Kind("connection", false, "/connections", CLOSED),
+            "channels", new Kind("channel", false, "/channels", CLOSED),
+            "users", new Kind("user", false, "/users", DELETED),
+            "vhosts", new Kind("virtual host", false, "/vhosts", DELETED),
+            "nodes", new Kind("node", false, "/cluster", "The name of a node includes its host: rabbit@host."));
+
+    /** A kind of object, the page that lists them, and why one is usually missing. */
+    record Kind(String word, boolean isInVhost, String list, String usualCause) {}
+
+    /** The object at a path of the control API; null if the path names none. */
+    static @Nullable NotFoundObject at(String path) {
+        List<String> segments = Stream.of(path.substring("/control/".length()).split("/", -1))
+                .map(segment -> UriUtils.decode(segment, StandardCharsets.UTF_8))
+                .toList();
+        Kind kind = KINDS.get(segments.get(0));
+        if (kind == null || segments.size() < (kind.isInVhost() ? 3 : 2)) {
+            return null;
+        }
+        return kind.isInVhost()
+                ? new NotFoundObject(kind, segments.get(1), segments.get(2))
+                : new NotFoundObject(kind, "", segments.get(1));
+    }
+
+    String title() {
+        return "There is no " + kind.word() + " “" + name + "”"
+                + (kind.isInVhost() ? " in the virtual host " + vhost : "");
+    }
+
+    /** Who sees a virtual host may see the history of its objects. The rest of the history is for administrators. */
+    String explanation(DeletionLog deletions) {
+        return kind.isInVhost()
+                ? deletions.lastDeletion(kind.word(), vhost, name).orElse(kind.usualCause())
+                : kind.usualCause();
+    }
+}

@@ -1,0 +1,109 @@
+package io.leveret.admin.web.page;
+
+import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.security.ExternalLogin;
+import io.leveret.admin.security.ExternalLoginManager;
+import io.leveret.admin.security.LoginSettings;
+import io.leveret.admin.security.PublicEndpoint;
+import io.leveret.admin.security.RequestPaths;
+import io.leveret.admin.security.RequiresTag;
+import io.leveret.admin.security.SavedRequestCookie;
+import io.leveret.admin.security.SignedInUser;
+import io.leveret.admin.web.api.ApiAccessInterceptor;
+import io.leveret.model.control.AuthenticatedUser;
+import jakarta.servlet.DispatcherType;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
+import org.springframework.security.core.Authentication;
+import org.springframework.security.core.context.SecurityContextHolder;
+import org.springframework.security.core.context.SecurityContextImpl;
+import org.springframework.stereotype.Component;
+import org.springframework.web.method.HandlerMethod;
+import org.springframework.web.servlet.HandlerInterceptor;
+
+/**
+ * Asks the cluster at every request for a page what its user may do now, and checks the user's tags.
+ *
+ * <p>So permissions count from the next request on, whichever admin or node changed them. A session ends when its user
+ * is deleted, or gets another password or other tags, or when its token expires. Nothing is cached: the question is small, and any node answers it
+ * by itself.
+ */
+@Component
+public class PageAccessInterceptor implements HandlerInterceptor {
+    private final BrokerQueries queries;
+    private final ExternalLoginManager external;
+    private final LoginSettings settings;
+
+    PageAccessInterceptor(BrokerQueries queries, ExternalLoginManager external, LoginSettings settings) {
+        this.settings = settings;
+        this.external = external;
+        this.queries = queries;
+    }
+
+    @Override
+    public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler)
+            throws IOException, ServletException {
+        if (!(handler instanceof HandlerMethod method)
+                || method.hasMethodAnnotation(PublicEndpoint.class)
+                || request.getDispatcherType() == DispatcherType.ERROR) {
+            return true;
+        }
+        Authentication session = SecurityContextHolder.getContext().getAuthentication();
+        Object login = session == null ? null : session.getPrincipal();
+        boolean isSso = login instanceof ExternalLogin ticket && ticket.sso() != null;
+        // A cookie may be from before passwords were disabled.
+        if (!isSso && !settings.hasPasswordForm()) {
+            logOut("/login?expired", request, response);
+            return false;
+        }
+        SignedInUser now = current(login, request, response)
+                .map(user -> SignedInUser.of(user, queries))
+                .orElse(null);
+        if (now == null) {
+            end(isSso, request, response);
+            return false;
+        }
+        // A new context, because the one of the session is shared with its other requests.
+        SecurityContextHolder.setContext(
+                new SecurityContextImpl(UsernamePasswordAuthenticationToken.authenticated(now, null, List.of())));
+        RequiresTag needs = ApiAccessInterceptor.needs(method);
+        if (needs != null) {
+            NoAccessException.unless(now, needs.value());
+        }
+        return true;
+    }
+
+    /** The user with the present rights; empty when the login must end. */
+    private Optional<AuthenticatedUser> current(
+            @Nullable Object login, HttpServletRequest request, HttpServletResponse response) {
+        if (login instanceof ExternalLogin ticket) {
+            return external.current(ticket, request, response);
+        }
+        return login instanceof SignedInUser then
+                ? queries.rights(then.name()).filter(now -> now.stamp().equals(then.stamp()))
+                : Optional.empty();
+    }
+
+    /** The identity provider may still know the user, and then sends the browser straight back. A form cannot go that way. */
+    private static void end(boolean isSso, HttpServletRequest request, HttpServletResponse response)
+            throws IOException, ServletException {
+        if (isSso && request.getMethod().equals("GET")) {
+            SavedRequestCookie.remember(request, response);
+            response.sendRedirect(request.getContextPath() + RequestPaths.SSO_START);
+        } else {
+            logOut(isSso ? "/login?expired" : "/login?ended", request, response);
+        }
+    }
+
+    private static void logOut(String page, HttpServletRequest request, HttpServletResponse response)
+            throws IOException, ServletException {
+        request.logout();
+        response.sendRedirect(request.getContextPath() + page);
+    }
+}

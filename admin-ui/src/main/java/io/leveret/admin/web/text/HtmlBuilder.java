@@ -1,0 +1,50 @@
+package io.leveret.admin.web.text;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.springframework.web.util.HtmlUtils;
+
+/**
+ * Writes HTML where a template is too slow. It escapes all texts and values of attributes. The names of tags and
+ * attributes must be constants. One thread.
+ */
+public final class HtmlBuilder {
+    private final StringBuilder written = new StringBuilder();
+    private final Deque<String> openTags = new ArrayDeque<>();
+
+    /** @param attributes names and values in turn; one with an empty value is left out */
+    public HtmlBuilder open(String tag, String... attributes) {
+        written.append('<').append(tag);
+        for (int i = 0; i < attributes.length; i += 2) {
+            if (!attributes[i + 1].isEmpty()) {
+                written.append(' ').append(attributes[i]).append("=\"");
+                text(attributes[i + 1]);
+                written.append('"');
+            }
+        }
+        written.append('>');
+        openTags.push(tag);
+        return this;
+    }
+
+    /** Closes the innermost open element. */
+    public HtmlBuilder close() {
+        written.append("</").append(openTags.pop()).append('>');
+        return this;
+    }
+
+    public HtmlBuilder text(String text) {
+        written.append(HtmlUtils.htmlEscape(text, "UTF-8"));
+        return this;
+    }
+
+    /** A whole element that holds only a text. */
+    public HtmlBuilder element(String tag, String text, String... attributes) {
+        return open(tag, attributes).text(text).close();
+    }
+
+    @Override
+    public String toString() {
+        return written.toString();
+    }
+}

@@ -1,0 +1,163 @@
+package io.leveret.admin.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.admin.cluster.ControlPath;
+import io.leveret.admin.cluster.Mutation;
+import io.leveret.admin.fixture.AdminTest;
+import io.leveret.admin.fixture.PageClient;
+import io.leveret.model.timeline.QueueSet;
+import io.leveret.model.timeline.TimelineEntry;
+import io.leveret.model.timeline.TimelineEntry.Action;
+import io.leveret.model.timeline.TimelineEntry.Author;
+import io.leveret.model.timeline.TimelineEntry.Result;
+import io.leveret.model.timeline.TimelinePage;
+import java.time.Instant;
+import java.util.List;
+import org.flywaydb.core.Flyway;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+
+/** The admin's copy of the timeline. */
+class TimelineImporterTest extends AdminTest {
+    private static final String INSERT_OF_1_0_0 = """
+            insert into change_made (made_at, user_name, via, verb, kind, vhost, name, before_json, outcome)
+            values (timestamp with time zone '1970-01-01 00:00:01+00', 'ops', 'api', 'delete', 'policy', '/', 'old', '{"priority":1}', 'DONE')""";
+
+    private static final Result DONE = new Result("done", null, null, null);
+
+    @Autowired
+    private ChangeRepository changes;
+
+    @Autowired
+    private HistoryWriter table;
+
+    @Autowired
+    private History history;
+
+    @Autowired
+    private JdbcTemplate sql;
+
+    @BeforeEach
+    @AfterEach
+    void empty() {
+        changes.deleteAllInBatch();
+    }
+
+    @Test
+    void theRowsOfRelease100StayAndThatReleaseCanStillWrite() {
+        SingleConnectionDataSource old = new SingleConnectionDataSource("jdbc:h2:mem:", true);
+        try (old) {
+            JdbcTemplate there = new JdbcTemplate(old);
+            Flyway.configure().dataSource(old).target("2").load().migrate();
+            there.update(INSERT_OF_1_0_0);
+            var row = there.queryForMap("select * from change_made");
+
+            Flyway.configure().dataSource(old).load().migrate();
+
+            assertThat(there.queryForMap("select * from change_made"))
+                    .containsAllEntriesOf(row)
+                    .containsEntry("LISTED_AT", row.get("MADE_AT"));
+            assertThat(there.update(INSERT_OF_1_0_0)).isOne();
+        }
+    }
+
+    @Test
+    void pagesAreFollowedAndAnEntryIsStoredOnce() {
+        TimelineEntry first = policy("1", 1, "api", DONE);
+        NODE.shows("/node/timeline?after=", new TimelinePage("", List.of(first), "p1", true));
+        NODE.shows(
+                "/node/timeline?after=p1",
+                new TimelinePage("", List.of(first, policy("2", 2, "cli", DONE)), "", false));
+        try {
+            history.newest(9);
+
+            assertThat(history.newest(9)).extracting(ChangeRow::who).containsExactly("CLI on a", "ops, by API");
+        } finally {
+            NODE.shows("/node/timeline?after=", new TimelinePage("", List.of(), "", false));
+        }
+    }
+
+    @Test
+    void theNodesEntryReplacesTheAdminsRowWhicheverEndsFirst() {
+        Mutation delete = Mutation.delete("policy", "/", "old", ControlPath.of("policies"));
+        table.begin(new Change("1", Instant.EPOCH, "ops", "api", delete, null));
+        table.copy(List.of(policy("1", 1, "api", DONE)));
+        table.end("1", row -> row.ended(Change.Outcome.UNKNOWN, "no answer", null));
+
+        assertThat(history.newest(9)).singleElement().matches(ChangeRow::isDone);
+    }
+
+    @Test
+    void aChangeThatThisAdminSentBeforeItsUpgradeIsListedOnce() {
+        sql.update(INSERT_OF_1_0_0);
+        List<TimelineEntry> entries = List.of(policy("1", 1_200, "admin", DONE), policy("2", 1_300, "admin", DONE));
+        table.copy(entries);
+        table.copy(entries);
+
+        assertThat(history.newest(9)).extracting(ChangeRow::who).containsExactlyInAnyOrder("ops, by API", "ops");
+    }
+
+    @Test
+    void aFullTopicLosesItsOldestRowsAndNoOthers() {
+        sql.update(INSERT_OF_1_0_0);
+        table.copy(List.of(failover(List.of())));
+        sql.update("""
+                insert into change_made (made_at, listed_at, topic, user_name, via, verb, kind, vhost, name, outcome)
+                select now(), dateadd(second, x, now()), 'settings', '', '', '', '', '', '', 'DONE' from system_range(1, ?)""", HistoryWriter.ROWS_MAX);
+        table.copy(List.of(policy("oldest", 1, "api", DONE)));
+
+        table.prune();
+
+        assertThat(changes.count()).isEqualTo(HistoryWriter.ROWS_MAX + 2L);
+        assertThat(changes.findByEntryId("oldest")).isEmpty();
+    }
+
+    @Test
+    void aFailoverShowsEachUserTheQueuesOfTheirOwnVhosts() throws Exception {
+        table.copy(List.of(
+                failover(List.of(
+                        new QueueSet("promoted", "/", 2, List.of("mine")),
+                        new QueueSet("promoted", "foreign", 40, List.of("theirs")),
+                        new QueueSet("promoted", "", 100, List.of()))),
+                event("down", List.of()),
+                event("sync", List.of(new QueueSet("synchronised", "foreign", 1, List.of("theirs"))))));
+
+        assertThat(page("guest")).contains("142 queues promoted", "theirs", "went down", "mirrors on b");
+        assertThat(page("mon"))
+                .contains("b: 2 queues promoted", "went down")
+                .doesNotContain("theirs", "foreign", "mirrors on b");
+        assertThat(page("mgt"))
+                .contains("b: 2 queues promoted", "mine and 1 more")
+                .doesNotContain("theirs", "foreign", "went down");
+    }
+
+    @Test
+    void aPolicyWhoseEarlierVersionIsUnknownHasNoUndo() {
+        table.copy(List.of(policy("1", 1, "api", new Result("done", null, Result.NOT_STORED, "{\"priority\":1}"))));
+
+        assertThat(history.newest(1)).singleElement().matches(row -> !row.mayRollBack());
+    }
+
+    private String page(String user) throws Exception {
+        return PageClient.loggedIn(port, user).get("/history").body();
+    }
+
+    private static TimelineEntry policy(String id, long time, String via, Result result) {
+        Action action = new Action("delete", "policy", "/", "old");
+        return new TimelineEntry(id, time, time, "settings", new Author("ops", via, "a"), action, result, List.of());
+    }
+
+    private static TimelineEntry failover(List<QueueSet> queues) {
+        return event("failover", queues);
+    }
+
+    private static TimelineEntry event(String verb, List<QueueSet> queues) {
+        Action action = new Action(verb, "node", "", "b");
+        return new TimelineEntry(verb, 1, 1, "cluster", new Author("", "node", "a"), action, DONE, queues);
+    }
+}

@@ -1,0 +1,37 @@
+package io.leveret.ctl.client;
+
+/** A command has failed. The message goes to standard error, and the process exits with the status. */
+public final class CtlException extends RuntimeException {
+    /** Wrong use of the command (EX_USAGE). */
+    public static final int USAGE = 64;
+    /** An argument is invalid, or its object does not exist (EX_DATAERR). */
+    public static final int DATA = 65;
+    /** There is no such user (EX_NOUSER). */
+    public static final int NO_USER = 67;
+    /** The node refused the request or cannot be reached (EX_UNAVAILABLE). */
+    public static final int UNAVAILABLE = 69;
+    /** Any other error (EX_SOFTWARE). */
+    public static final int SOFTWARE = 70;
+    /** The command timed out (EX_TEMPFAIL). */
+    public static final int TIMED_OUT = 75;
+
+    private final int status;
+
+    public CtlException(int status, String text) {
+        super(text, null, false, false);
+        this.status = status;
+    }
+
+    /** The usual form: the line "Error:", followed by the message. */
+    public static CtlException error(int status, String what) {
+        return new CtlException(status, "Error:\n" + what);
+    }
+
+    public static CtlException noVhost(String vhost) {
+        return new CtlException(DATA, "Virtual host '" + vhost + "' does not exist");
+    }
+
+    public int status() {
+        return status;
+    }
+}

@@ -1,0 +1,33 @@
+package io.leveret.ctl.client;
+
+/** The node does not answer, or does not accept the secret. */
+public final class NodeUnreachableException extends RuntimeException {
+    NodeUnreachableException(NodeAddress address, String cause) {
+        super(text(address, cause), null, false, false);
+    }
+
+    private static String text(NodeAddress address, String cause) {
+        String node = address.node();
+        return String.join(
+                "\n",
+                "Error: unable to perform an operation on node '" + node
+                        + "'. Please see diagnostics information and suggestions below.",
+                "",
+                "Most common reasons for this are:",
+                "",
+                " * Target node is unreachable (e.g. due to hostname resolution, TCP connection or firewall issues)",
+                " * CLI tool fails to authenticate with the server (e.g. due to CLI tool's secret not matching that of"
+                        + " the server)",
+                " * Target node is not running",
+                "",
+                "DIAGNOSTICS",
+                "===========",
+                "",
+                "attempted to contact: [" + node + "]",
+                "",
+                node + ":",
+                "  * control API at " + address.host() + ":" + address.port() + ": " + cause,
+                "  * suggestion: start the node",
+                "");
+    }
+}

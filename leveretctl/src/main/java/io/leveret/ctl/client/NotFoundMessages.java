@@ -1,0 +1,43 @@
+package io.leveret.ctl.client;
+
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Names the object behind an HTTP 404, whose reason is often only RabbitMQ's "Not Found". Pure. */
+final class NotFoundMessages {
+    /** By the first segment of the path. The vhost and the name follow it. */
+    private static final Map<String, String> IN_VHOST = Map.of(
+            "queues", "queue", "exchanges", "exchange", "policies", "policy", "operator-policies", "operator policy");
+    /** By the first segment of the path. The name follows it. */
+    private static final Map<String, String> GLOBAL =
+            Map.of("vhosts", "vhost", "users", "user", "nodes", "node", "connections", "connection");
+
+    private NotFoundMessages() {}
+
+    /** @param path of the request, encoded, after {@code /control} */
+    static String describe(String path, String reason) {
+        List<String> segments = Stream.of(path.replaceFirst("\\?.*", "").split("/"))
+                .skip(1)
+                .map(each -> URLDecoder.decode(each, StandardCharsets.UTF_8))
+                .toList();
+        boolean isVhostMissing = reason.equals("vhost_not_found");
+        if (!isVhostMissing && !reason.equals("Not Found") && !reason.isEmpty()) {
+            return reason;
+        }
+        if (segments.size() > 1) {
+            String kind = segments.get(0);
+            if (IN_VHOST.containsKey(kind)) {
+                return isVhostMissing || segments.size() == 2
+                        ? "vhost '" + segments.get(1) + "' not found"
+                        : IN_VHOST.get(kind) + " '" + segments.get(2) + "' not found in vhost '" + segments.get(1)
+                                + "'";
+            } else if (GLOBAL.containsKey(kind) && !isVhostMissing) {
+                return GLOBAL.get(kind) + " '" + segments.get(1) + "' not found";
+            }
+        }
+        return (isVhostMissing ? "vhost" : "object") + " not found (HTTP 404 for " + path + ")";
+    }
+}

@@ -1,0 +1,150 @@
+package io.leveret.ctl.command;
+
+import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.CtlException;
+import io.leveret.ctl.client.NodeAddress;
+import io.leveret.ctl.client.UsageException;
+import java.io.PrintStream;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * A command with its arguments and options.
+ *
+ * @param program the name under which the program was called
+ * @param arguments the positional arguments
+ * @param options the options by long name, without dashes; a switch has an empty value
+ * @param environment with the variables that come from the settings of RabbitMQ
+ * @param givenEnvironment without them
+ */
+public record Invocation(
+        String program,
+        List<String> arguments,
+        Map<String, String> options,
+        ControlClient client,
+        PrintStream out,
+        PrintStream err,
+        Map<String, String> environment,
+        Map<String, String> givenEnvironment) {
+    private static final String DEFAULT_VHOST = "/";
+
+    Invocation printingTo(PrintStream other) {
+        return new Invocation(program, arguments, options, client, other, err, environment, givenEnvironment);
+    }
+
+    public String argument(int index) {
+        return arguments.get(index);
+    }
+
+    public boolean has(String option) {
+        return options.containsKey(option);
+    }
+
+    public @Nullable String option(String name) {
+        return options.get(name);
+    }
+
+    /** The value of an option that takes a number from 1 on. */
+    public int positive(String option, int byDefault) {
+        String digits = options.get(option);
+        if (digits != null && !digits.matches("[1-9][0-9]{0,8}")) {
+            throw UsageException.badArgument("--" + option + " must be a positive integer");
+        }
+        return digits == null ? byDefault : Integer.parseInt(digits);
+    }
+
+    /** The value of an option for which 0, the default, and a negative number mean none. */
+    public int count(String option) {
+        return options.getOrDefault(option, "0").matches("0+|-[0-9]+") ? 0 : positive(option, 0);
+    }
+
+    public String vhost() {
+        return options.getOrDefault("vhost", DEFAULT_VHOST);
+    }
+
+    public String node() {
+        return client.node();
+    }
+
+    /** The address of a node that an argument names. */
+    public NodeAddress addressOf(String other) {
+        Map<String, String> forOthers = new HashMap<>(environment);
+        forOthers.remove("LEVERET_CONTROL");
+        return NodeAddress.of(other, forOthers);
+    }
+
+    /** Whether the output is a table for people. Other formats contain only data. */
+    boolean isForPeople() {
+        String formatter = formatter();
+        return formatter.equals("table") || formatter.equals("pretty_table");
+    }
+
+    public String formatter() {
+        return options.getOrDefault("formatter", "table");
+    }
+
+    public boolean isJson() {
+        return formatter().equals("json") || formatter().equals("json_stream");
+    }
+
+    /** Whether informational messages are wanted. */
+    public boolean isVerbose() {
+        return !has("quiet") && !has("silent") && isForPeople();
+    }
+
+    /** Prints an informational message, unless the options or the format forbid it. */
+    public void say(String sentence) {
+        if (isVerbose()) {
+            print(sentence);
+        }
+    }
+
+    /** Prints the outcome of a change. As in rabbitmqctl, {@code --quiet} does not suppress it. */
+    public void conclude(String sentence) {
+        if (!has("silent") && isForPeople()) {
+            print(sentence);
+        }
+    }
+
+    /** Prints to standard error, which scripts do not parse. */
+    public void warn(String sentence) {
+        err.println(ControlCharacters.inOutput(
+                "Warning: " + sentence, client.names().all()));
+    }
+
+    /** Prints the sentence, or the object when the format is JSON. */
+    public void tell(String sentence, JsonNode object) {
+        print(isJson() ? ControlClient.JSON.writeValueAsString(object) : sentence);
+    }
+
+    /** Prints JSON on one line. */
+    public void print(JsonNode json) {
+        print(ControlClient.JSON.writeValueAsString(json));
+    }
+
+    /** Prints a line of the result. */
+    public void print(String line) {
+        out.println(ControlCharacters.inOutput(line, client.names().all()));
+    }
+
+    /** Prints a row whose cells are escaped or quoted. */
+    void printRow(String row) {
+        out.println(ControlCharacters.inOutput(row, List.of()));
+    }
+
+    /** Prints the sentence; in JSON as the member {@code message}. */
+    public void tell(String sentence) {
+        tell(sentence, ValueFormatter.NODES.objectNode().put("message", sentence));
+    }
+
+    /** The failure of a health check: the text, or in JSON the findings. */
+    public CtlException failedCheck(String text, ObjectNode findings) {
+        return new CtlException(
+                CtlException.UNAVAILABLE,
+                isJson() ? ControlClient.JSON.writeValueAsString(findings.put("result", "error")) : text);
+    }
+}

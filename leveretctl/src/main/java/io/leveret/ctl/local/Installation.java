@@ -1,0 +1,106 @@
+package io.leveret.ctl.local;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.zip.CRC32;
+import java.util.zip.CheckedInputStream;
+
+/**
+ * The scripts and jars of a checkout or an unpacked archive. The processes run copies of the jars, so that a later build does not
+ * replace their files. One thread.
+ *
+ * @param lib the folder of the copies
+ */
+record Installation(Path home, Path lib) {
+    Path script(String name) {
+        return home.resolve("bin").resolve(name);
+    }
+
+    Path node() {
+        return lib.resolve("node-service.jar");
+    }
+
+    Path admin() {
+        return lib.resolve("admin-ui.jar");
+    }
+
+    /** @param isInUse whether a process runs, which may still need the copy of an earlier build */
+    void install(boolean isInUse, PrintStream out) throws IOException {
+        Files.createDirectories(lib);
+        // The admin's archive of classes would take longer to write than several of its starts save.
+        Path admin = unpack(
+                "admin-ui",
+                "admin-",
+                (jar, folder) -> List.of(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-Djarmode=tools",
+                        "-jar",
+                        jar,
+                        "extract",
+                        "--force",
+                        "--application-filename",
+                        "admin-ui.jar",
+                        "--destination",
+                        folder));
+        Path node = unpack("node-service", "node-", (jar, folder) -> {
+            out.println("preparing this build for fast starts, which takes a minute or two …");
+            return List.of(script("prepare-node").toString(), jar, folder);
+        });
+        for (Path each : isInUse ? List.<Path>of() : ClusterDirectory.entries(lib)) {
+            if (each.getFileName().toString().matches("(node|admin)-\\d+")
+                    && !each.equals(node)
+                    && !each.equals(admin)) {
+                ClusterDirectory.deleteTree(each);
+            }
+        }
+    }
+
+    /**
+     * Gives each build a folder, and links the module's jar to it when that is complete.
+     *
+     * @param command from the packaged jar and the folder, the command that fills the folder
+     */
+    private Path unpack(String module, String prefix, BiFunction<String, String, List<String>> command)
+            throws IOException {
+        Path jar = packaged(module);
+        Path folder = lib.resolve(prefix + checksum(jar));
+        Path link = lib.resolve(module + ".jar");
+        Path target = lib.relativize(folder).resolve(link.getFileName());
+        if (!Files.isSymbolicLink(link) || !Files.readSymbolicLink(link).equals(target) || !Files.exists(link)) {
+            Process process = new ProcessBuilder(command.apply(jar.toString(), folder.toString()))
+                    .inheritIO()
+                    .start();
+            if (process.onExit().join().exitValue() != 0) {
+                throw new LocalCommandException(jar + " cannot be unpacked into " + folder);
+            }
+            Files.deleteIfExists(link);
+            Files.createSymbolicLink(link, target);
+        }
+        return folder;
+    }
+
+    private Path packaged(String module) throws IOException {
+        return ClusterDirectory.entries(home.resolve(module).resolve("target")).stream()
+                .filter(each -> each.getFileName().toString().matches(module + "-.*\\.jar"))
+                .findFirst()
+                .orElse(home.resolve(module + ".jar"));
+    }
+
+    /** An archive of classes holds for one jar and one build of Java. */
+    private static long checksum(Path jar) throws IOException {
+        CRC32 sum = new CRC32();
+        try (InputStream in = new CheckedInputStream(Files.newInputStream(jar), sum)) {
+            in.transferTo(OutputStream.nullOutputStream());
+        }
+        sum.update((System.getProperty("java.home") + Runtime.version()).getBytes(StandardCharsets.UTF_8));
+        return sum.getValue();
+    }
+}

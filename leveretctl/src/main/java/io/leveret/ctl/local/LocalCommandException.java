@@ -1,0 +1,8 @@
+package io.leveret.ctl.local;
+
+/** A command of {@code bin/leveret} has failed. The message is for its user. */
+final class LocalCommandException extends RuntimeException {
+    LocalCommandException(String text) {
+        super(text, null, false, false);
+    }
+}

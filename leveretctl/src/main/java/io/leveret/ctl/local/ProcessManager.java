@@ -1,0 +1,106 @@
+package io.leveret.ctl.local;
+
+import io.leveret.ctl.command.Await;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** The processes of the local cluster, which outlive this one. Each has its id in a file of its folder. One thread. */
+final class ProcessManager {
+    private static final int KILL_SECONDS = 10;
+
+    /** Without setsid, as on macOS, the process stays in the group of the terminal, and must ignore its signals. */
+    private static final String DETACH =
+            "trap '' HUP; command -v setsid >/dev/null && exec setsid \"$0\"; trap '' INT; exec \"$0\"";
+
+    /** A process that starts or ends shows only its program, or nothing. */
+    private static final Pattern OURS = Pattern.compile("node-service|admin-ui|/run-node|/run-admin|/java$|^$");
+
+    private final ClusterDirectory folder;
+    private final Map<String, ProcessHandle> launched = new HashMap<>();
+
+    ProcessManager(ClusterDirectory folder) {
+        this.folder = folder;
+    }
+
+    void launch(String name, Path script, SavedEnvironment settings, Map<String, String> own) throws IOException {
+        Files.createDirectories(folder.of(name));
+        ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", DETACH, script.toString())
+                .directory(settings.directory().toFile())
+                .redirectInput(new File("/dev/null"))
+                .redirectErrorStream(true)
+                .redirectOutput(
+                        ProcessBuilder.Redirect.appendTo(folder.log(name).toFile()));
+        builder.environment().putAll(settings.variables());
+        builder.environment().putAll(own);
+        ProcessHandle process = builder.start().toHandle();
+        launched.put(name, process);
+        Files.writeString(pidFile(name), process.pid() + "\n");
+    }
+
+    boolean runs(String name) {
+        return find(name).isPresent();
+    }
+
+    Optional<ProcessHandle> find(String name) {
+        if (launched.containsKey(name)) {
+            return Optional.of(launched.get(name)).filter(ProcessHandle::isAlive);
+        }
+        try {
+            String id = Files.exists(pidFile(name))
+                    ? Files.readString(pidFile(name)).strip()
+                    : "";
+            // After a reboot the id may be that of another program.
+            return id.matches("\\d{1,18}")
+                    ? ProcessHandle.of(Long.parseLong(id))
+                            .filter(each -> OURS.matcher(
+                                            each.info().commandLine().orElse(""))
+                                    .find())
+                            .filter(ProcessManager::isLiving)
+                    : Optional.empty();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** In a container whose first process reaps no children, one that has ended stays as a zombie. */
+    private static boolean isLiving(ProcessHandle process) {
+        try {
+            Path status = Path.of("/proc/" + process.pid() + "/status");
+            return !Files.readString(status, StandardCharsets.ISO_8859_1).contains("State:\tZ");
+        } catch (IOException noSuchFile) {
+            return process.isAlive();
+        }
+    }
+
+    /** Asks a process to stop, and kills it after this time. */
+    void stop(String name, int seconds) throws IOException {
+        find(name).ifPresent(process -> {
+            process.destroy();
+            Await.until(seconds, () -> !isLiving(process));
+        });
+        kill(name);
+    }
+
+    void kill(String name) throws IOException {
+        find(name).ifPresent(process -> {
+            process.destroyForcibly();
+            if (!Await.until(KILL_SECONDS, () -> !isLiving(process))) {
+                throw new LocalCommandException(name + " (process " + process.pid()
+                        + ") did not exit after SIGKILL. Check whether it belongs to another user");
+            }
+        });
+        Files.deleteIfExists(pidFile(name));
+    }
+
+    private Path pidFile(String name) {
+        return folder.of(name).resolve("node.pid");
+    }
+}

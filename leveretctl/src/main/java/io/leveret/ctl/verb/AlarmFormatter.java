@@ -1,0 +1,62 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.command.ValueFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+
+/** Formats the alarms of running nodes as text and as JSON. */
+final class AlarmFormatter {
+    private static final String HANG = "disk response";
+
+    private record Alarm(String node, String resource) {
+        String sentence() {
+            return switch (resource) {
+                case "memory" -> "Memory alarm on node " + node;
+                case HANG -> "The disk is not responding on node " + node;
+                default -> "Free disk space alarm on node " + node;
+            };
+        }
+    }
+
+    /** Reads an alarm from the answer of a health check: {@code {"node":…,"resource":…}}. */
+    static String sentence(JsonNode alarm) {
+        return new Alarm(alarm.path("node").asString(""), alarm.path("resource").asString("")).sentence();
+    }
+
+    private AlarmFormatter() {}
+
+    /** A line for each alarm, or {@code (none)}. */
+    static String text(JsonNode nodes) {
+        List<String> lines = of(nodes).stream().map(Alarm::sentence).toList();
+        return lines.isEmpty() ? "(none)" : String.join("\n", lines);
+    }
+
+    static ArrayNode json(JsonNode nodes) {
+        ArrayNode array = ValueFormatter.NODES.arrayNode();
+        of(nodes)
+                .forEach(alarm -> array.add(ValueFormatter.NODES
+                        .objectNode()
+                        .put("node", alarm.node())
+                        .put("resource", alarm.resource())));
+        return array;
+    }
+
+    private static List<Alarm> of(JsonNode nodes) {
+        List<Alarm> alarms = new ArrayList<>();
+        for (JsonNode node : nodes) {
+            String name = node.path("name").asString("");
+            if (node.path("mem_alarm").asBoolean(false)) {
+                alarms.add(new Alarm(name, "memory"));
+            }
+            if (node.path("disk_free_alarm").asBoolean(false)) {
+                alarms.add(new Alarm(name, "disk"));
+            }
+            if (node.path("disk_hangs").asBoolean(false)) {
+                alarms.add(new Alarm(name, HANG));
+            }
+        }
+        return alarms;
+    }
+}

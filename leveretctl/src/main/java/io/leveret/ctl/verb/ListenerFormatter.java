@@ -1,0 +1,54 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.command.ValueFormatter;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Formats a port of a node as text and as JSON. */
+final class ListenerFormatter {
+    private ListenerFormatter() {}
+
+    /**
+     * {@code interface: [::], port: 5672, protocol: amqp, purpose: …}. The caller gives the first word in upper or
+     * lower case.
+     */
+    static String text(String first, JsonNode listener) {
+        return first + ": " + shown(listener) + ", port: " + ValueFormatter.plain(listener.path("port"))
+                + ", protocol: " + protocol(listener) + ", purpose: " + purpose(listener);
+    }
+
+    static ObjectNode json(JsonNode listener) {
+        return ValueFormatter.NODES
+                .objectNode()
+                .put("interface", shown(listener))
+                .put("node", listener.path("node").asString(""))
+                .put("port", listener.path("port").asInt(0))
+                .put("protocol", protocol(listener))
+                .put("purpose", purpose(listener));
+    }
+
+    private static String shown(JsonNode listener) {
+        String address = listener.path("ip_address").asString("");
+        return address.contains(":") ? "[" + address + "]" : address;
+    }
+
+    private static String protocol(JsonNode listener) {
+        return listener.path("protocol").asString("");
+    }
+
+    private static String purpose(JsonNode listener) {
+        return switch (protocol(listener)) {
+            case "amqp" -> "AMQP 0-9-1";
+            case "amqp/ssl" -> "AMQP 0-9-1 over TLS";
+            case "stomp" -> "STOMP";
+            case "stomp/ssl" -> "STOMP over TLS";
+            case "http/web-stomp" -> "STOMP over WebSockets";
+            case "https/web-stomp" -> "STOMP over WebSockets and TLS (HTTPS)";
+            case "clustering" -> "inter-node and CLI tool communication";
+            case "http" -> "control API for the admin and CLI tools";
+            case "http/prometheus" -> "Prometheus exporter API over HTTP";
+            case "https/prometheus" -> "Prometheus exporter API over TLS (HTTPS)";
+            default -> protocol(listener);
+        };
+    }
+}

@@ -1,0 +1,51 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.command.Invocation;
+import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.ValueFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The part of {@code standby status} about the vhosts that are active here. */
+final class StandbyFollowerTable {
+    private static final List<String> COLUMNS =
+            List.of("vhost", "role", "follower", "state", "lag_seconds", "last_seen_seconds", "reason");
+
+    private StandbyFollowerTable() {}
+
+    /** One row for each follower, and for each vhost without one. */
+    static void print(Invocation call, List<JsonNode> vhosts) {
+        List<JsonNode> rows = new ArrayList<>();
+        for (JsonNode vhost : vhosts) {
+            for (JsonNode each : vhost.path("followers")) {
+                ObjectNode row = row(vhost)
+                        .put("follower", each.path("name").asString())
+                        .put("state", each.path("state").asString())
+                        .put("last_seen_seconds", each.path("last_seen_ms").asLong() / 1000)
+                        .put("reason", each.path("reason").asString(""));
+                rows.add(
+                        each.has("lag_ms")
+                                ? row.put("lag_seconds", each.path("lag_ms").asLong() / 1000)
+                                : row);
+            }
+            if (vhost.path("followers").isEmpty()) {
+                rows.add(row(vhost)
+                        .put(
+                                "reason",
+                                vhost.has("followers")
+                                        ? "no passive cluster is in contact"
+                                        : "this node runs an older release, which does not know its followers"));
+            }
+        }
+        new Listing(call, COLUMNS).addAll(rows).printList();
+    }
+
+    private static ObjectNode row(JsonNode vhost) {
+        return ValueFormatter.NODES
+                .objectNode()
+                .put("vhost", vhost.path("vhost").asString())
+                .put("role", vhost.path("role").asString());
+    }
+}

@@ -1,0 +1,25 @@
+package io.leveret.node.amqp.client;
+
+import java.io.IOException;
+
+/** What a channel needs of its connection. Any thread. */
+interface ChannelTransport {
+    @FunctionalInterface
+    interface WriteTask {
+        void to(FrameSocket socket) throws IOException;
+    }
+
+    /** Writes in the order of the calls, without blocking. A failure ends the connection. */
+    void writeLater(WriteTask write);
+
+    int frameMax();
+
+    /** Whether the broker has stopped reading because of an alarm. */
+    boolean isBlocked();
+
+    /** When the connection ends, what the broker has not read is discarded. */
+    void resetAtEnd();
+
+    /** Frees the number of a channel that both sides have closed. */
+    void forget(int number, ClientChannel channel);
+}

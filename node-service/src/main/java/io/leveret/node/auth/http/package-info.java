@@ -1,5 +1,0 @@
-/** The authentication backend that asks an HTTP service. */
-@NullMarked
-package io.leveret.node.auth.http;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The authentication backend for OAuth 2 access tokens that are JWTs. */
-@NullMarked
-package io.leveret.node.auth.oauth;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The HTTP client and the threads of the HTTP and OAuth 2 backends. */
-@NullMarked
-package io.leveret.node.auth.web;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,195 @@
+package io.leveret.node.bridge;
+
+import io.leveret.model.Causes;
+import io.leveret.node.amqp.client.BodySink;
+import io.leveret.node.amqp.client.Delivery;
+import io.leveret.node.bridge.plan.SourceMessage;
+import io.leveret.node.runtime.Interruption;
+import io.leveret.node.runtime.MessagePool;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Receives the deliveries of another broker, and hands them to the bridge in their order. A body is read into memory only
+ * if the {@link MessagePool} has room. Otherwise it waits in the {@link Spool}, because a broker closes a connection that
+ * is not read, and other bridges may share it. Any thread. Bound: the prefetch of the source.
+ */
+final class DeliveryReceiver implements MessagePool.Holder {
+    /** The objects around a message, and its names. */
+    private static final int MESSAGE_BYTES = 512;
+
+    /** Disk space comes free without a signal, and the waiting thread has heartbeats to send. */
+    private static final long ROOM_MILLIS_MAX = 100;
+
+    /** Has a permit when there may be room for a delivery that waits. */
+    private final Semaphore progress = new Semaphore(0);
+
+    private final Source.Listener hears;
+    private final Spool spool;
+    private final MessagePool.Share memory;
+    /** Guarded by this, like the fields below. */
+    private final UnackedSizeTracker held = new UnackedSizeTracker();
+
+    private final Queue<Spool.Entry> spooled = new ArrayDeque<>();
+    private Spool.@Nullable Entry incomplete;
+    private boolean isClosed;
+
+    DeliveryReceiver(Source.Listener hears, MessagePool pool, Spool spool) {
+        this.hears = hears;
+        this.spool = spool;
+        this.memory = pool.share(MessagePool.Use.BRIDGES, this);
+    }
+
+    /** @return null if neither memory nor spool has had room for a while */
+    @Nullable
+    BodySink receive(Delivery delivery, byte[] properties) {
+        BodySink sink = tryReceive(delivery, properties);
+        try {
+            return sink == null && progress.tryAcquire(ROOM_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                    ? tryReceive(delivery, properties)
+                    : sink;
+        } catch (InterruptedException e) {
+            Interruption.keep();
+            close();
+            hears.ended("this node is stopping");
+            return BodySink.DISCARD;
+        }
+    }
+
+    private synchronized @Nullable BodySink tryReceive(Delivery delivery, byte[] properties) {
+        if (isClosed) {
+            return BodySink.DISCARD;
+        }
+        if (spooled.isEmpty() && reserve(delivery, properties.length)) {
+            return new MemorySink(delivery, properties);
+        }
+        try {
+            incomplete = spool.open(delivery, properties.length);
+        } catch (IOException e) {
+            fail(e);
+            return BodySink.DISCARD;
+        }
+        if (incomplete == null) {
+            return null;
+        }
+        BodySink sink = new SpoolSink();
+        sink.write(properties, 0, properties.length);
+        return sink;
+    }
+
+    private boolean reserve(Delivery delivery, int propertyBytes) {
+        long bytes = (long) MESSAGE_BYTES + propertyBytes + delivery.bodyBytes();
+        boolean isTaken = memory.tryTake(bytes);
+        if (isTaken) {
+            held.add(delivery.tag(), bytes);
+        }
+        return isTaken;
+    }
+
+    private final class MemorySink implements BodySink {
+        private final Delivery delivery;
+        private final byte[] properties;
+        private final ByteBuffer body;
+
+        MemorySink(Delivery delivery, byte[] properties) {
+            this.delivery = delivery;
+            this.properties = properties;
+            this.body = ByteBuffer.allocate(delivery.bodyBytes());
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) {
+            body.put(bytes, offset, length);
+        }
+
+        @Override
+        public void complete() {
+            hears.taken(new SourceMessage(
+                    delivery.tag(), delivery.message(properties, body.array()), delivery.isRedelivered()));
+        }
+    }
+
+    private final class SpoolSink implements BodySink {
+        @Override
+        public void write(byte[] bytes, int offset, int length) {
+            synchronized (DeliveryReceiver.this) {
+                try {
+                    if (incomplete != null) {
+                        incomplete.append(bytes, offset, length);
+                    }
+                } catch (IOException e) {
+                    fail(e);
+                }
+            }
+        }
+
+        @Override
+        public void complete() {
+            synchronized (DeliveryReceiver.this) {
+                if (incomplete != null) {
+                    spooled.add(incomplete);
+                    incomplete = null;
+                    hears.later(DeliveryReceiver.this::load);
+                }
+            }
+        }
+    }
+
+    @Override
+    public void room() {
+        hears.later(this::load);
+    }
+
+    @Override
+    public void starved(boolean isStarved) {
+        hears.starved(isStarved);
+    }
+
+    /** On the bridge's thread. */
+    private synchronized void load() {
+        try {
+            for (Spool.Entry next = spooled.peek();
+                    next != null && reserve(next.delivery, next.propertyBytes);
+                    next = spooled.peek()) {
+                hears.taken(new SourceMessage(next.delivery.tag(), next.read(), next.delivery.isRedelivered()));
+                spooled.remove().delete();
+            }
+            if (progress.availablePermits() == 0) {
+                progress.release();
+            }
+        } catch (IOException e) {
+            fail(e);
+        }
+    }
+
+    /** No later message may be handed over, because its ack would cover the missing one. */
+    private void fail(IOException cause) {
+        close();
+        hears.ended("cannot buffer a message in the data directory: " + Causes.describe(cause));
+    }
+
+    synchronized void acknowledge(long tag, boolean isMultiple) {
+        memory.release(held.acknowledge(tag, isMultiple));
+    }
+
+    /** The deliveries that the bridge has not seen yet. */
+    synchronized int spooled() {
+        return spooled.size();
+    }
+
+    synchronized void close() {
+        isClosed = true;
+        memory.close();
+        spooled.forEach(Spool.Entry::delete);
+        spooled.clear();
+        if (incomplete != null) {
+            incomplete.delete();
+            incomplete = null;
+        }
+    }
+}

@@ -1,9 +1,0 @@
-package io.leveret.node.bridge;
-
-/**
- * The two ends of a running bridge.
- *
- * @param clusterName the name of this cluster
- * @param sourceCluster the name that the broker of the source gives itself; empty when it gives none
- */
-public record Route(String clusterName, BrokerAddress from, String sourceCluster, BrokerAddress to) {}

@@ -1,6 +1,0 @@
-package io.leveret.node.bridge;
-
-import java.util.Map;
-
-/** A binding at the source of a bridge. */
-public record UpstreamBinding(String key, Map<String, Object> arguments) {}

@@ -1,0 +1,90 @@
+package io.leveret.node.bridge.migration;
+
+import io.leveret.model.view.MigrationFinding;
+import io.leveret.node.broker.auth.AuthBackend;
+import io.leveret.node.broker.auth.ChainLink;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+
+/** Finds the users of another cluster that come from LDAP, OAuth 2 or HTTP, and so do not move with its definitions. Pure. */
+public final class ExternalUserCheck {
+    private static final String PLUGIN = "rabbitmq_auth_backend_";
+    private static final List<String> BACKENDS = List.of("http", "ldap", "oauth2");
+
+    /** RabbitMQ lists the direct connections of its own shovels and federation links under these names. */
+    private static final Set<String> NO_USERS = Set.of("", "none", "rmq-internal");
+
+    private ExternalUserCheck() {}
+
+    /**
+     * @param connections the answer of {@code /api/connections}
+     * @param nodes the answer of {@code /api/nodes}, which has no plugins if statistics are off
+     * @param chain the backends of this node
+     */
+    public static List<MigrationFinding> findings(
+            JsonNode definitions, JsonNode connections, JsonNode nodes, List<ChainLink> chain) {
+        Set<String> here = chain.stream()
+                .flatMap(link -> Stream.of(link.authn(), link.authz()))
+                .filter(backend -> !backend.equals(AuthBackend.INTERNAL))
+                .collect(Collectors.toCollection(TreeSet::new));
+        List<MigrationFinding> findings = new ArrayList<>();
+        for (String backend : BACKENDS) {
+            if (!here.contains(backend) && isEnabled(PLUGIN + backend, nodes)) {
+                findings.add(new MigrationFinding(
+                        "plugins",
+                        null,
+                        PLUGIN + backend,
+                        MigrationFinding.DIFFERENT,
+                        "is enabled there, but " + backend + " is not in auth_backends here. If it is in use, "
+                                + advice("auth_" + backend + ".*")));
+            }
+        }
+        undefined(definitions, connections).forEach((user, count) -> findings.add(user(user, count, here)));
+        return findings;
+    }
+
+    private static boolean isEnabled(String plugin, JsonNode nodes) {
+        return nodes.values().stream()
+                .flatMap(node -> node.path("enabled_plugins").values().stream())
+                .anyMatch(each -> each.asString("").equals(plugin));
+    }
+
+    /** The number of connections of each user who is not in the definitions. */
+    private static Map<String, Integer> undefined(JsonNode definitions, JsonNode connections) {
+        Map<String, Integer> users = new TreeMap<>();
+        connections.forEach(each -> users.merge(each.path("user").asString(""), 1, Integer::sum));
+        definitions.path("users").forEach(each -> users.remove(each.path("name").asString("")));
+        users.keySet().removeAll(NO_USERS);
+        return users;
+    }
+
+    private static MigrationFinding user(String name, int connections, Set<String> here) {
+        String found = "has " + (connections == 1 ? "1 connection" : connections + " connections")
+                + " there, but is not in the definitions, so it comes from an external backend";
+        return here.isEmpty()
+                ? new MigrationFinding(
+                        "users",
+                        null,
+                        name,
+                        MigrationFinding.IMPOSSIBLE,
+                        found + ", and this cluster has none: " + advice("auth_ldap.*, auth_oauth2.* or auth_http.*"))
+                : new MigrationFinding(
+                        "users",
+                        null,
+                        name,
+                        MigrationFinding.DIFFERENT,
+                        found + ". Check with 'leveretctl explain_login' that " + String.join(" or ", here)
+                                + " accepts it here");
+    }
+
+    private static String advice(String keys) {
+        return "copy auth_backends.* and " + keys + " from RabbitMQ's rabbitmq.conf and advanced.config to every node";
+    }
+}

@@ -1,0 +1,109 @@
+package io.leveret.node.bridge.migration;
+
+import io.leveret.model.QueueName;
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.BoundedPattern;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.bridge.plan.BridgeException;
+import io.leveret.node.bridge.plan.BrokerAddress;
+import io.leveret.node.bridge.plan.BrokerAddress.InvalidAddressException;
+import io.leveret.node.bridge.plan.Planner;
+import io.leveret.node.bridge.plan.Plans;
+import io.leveret.node.broker.definitions.DefinitionsDelta;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.Migration;
+import io.leveret.node.cluster.metadata.ClusterDelta;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import java.util.ArrayList;
+import java.util.List;
+
+/** One bridge for each queue, while a {@link Migration} is under way. */
+public final class MigrationPlanner implements Planner {
+    /** The queue that {@code start} makes at both sides to see that a message gets through. */
+    public static final String TEST_QUEUE = "leveret-migration-test";
+
+    private static final String TASK_PREFIX = "migration ";
+
+    private static final String WAY_OUT = "Run 'leveretctl migrate finish --force', and start again";
+
+    private volatile boolean isUnderWay;
+
+    @Override
+    public void plan(ClusterImage image, Plans into) {
+        Migration migration = image.definitions().internal().migration();
+        isUnderWay = migration != null;
+        if (migration != null) {
+            image.definitions().vhosts().keySet().forEach(vhost -> plan(migration, vhost, image.definitions(), into));
+        }
+    }
+
+    private static void plan(Migration migration, VhostName vhost, DefinitionsImage image, Plans into) {
+        List<QueueDefinition> queues = image.queues(vhost).values().stream()
+                .filter(MigrationPlanner::isLinked)
+                .toList();
+        try {
+            List<BrokerAddress> there = addresses(migration, vhost);
+            List<BoundedPattern> draining = draining(migration);
+            for (QueueDefinition each : queues) {
+                String name = each.name().value();
+                boolean isDraining =
+                        name.equals(TEST_QUEUE) || draining.stream().anyMatch(pattern -> pattern.isIn(name));
+                Plans.Subject link = subject(each);
+                into.attempt(
+                        link,
+                        () -> into.add(
+                                link.task(),
+                                new MigrationLink(each, there, migration.isBack(), isDraining, migration.author())));
+            }
+        } catch (BridgeException e) {
+            queues.forEach(each -> into.fail(subject(each), e.getMessage() + ". " + WAY_OUT));
+        }
+    }
+
+    private static Plans.Subject subject(QueueDefinition queue) {
+        QueueName name = queue.name();
+        return new Plans.Subject(
+                TASK_PREFIX + name.vhost() + '\0' + name.value(), "migration of queue", name.vhost(), name.value());
+    }
+
+    private static List<BoundedPattern> draining(Migration migration) throws BridgeException {
+        try {
+            return migration.draining().stream().map(BoundedPattern::compile).toList();
+        } catch (IllegalArgumentException e) {
+            throw new BridgeException("the pattern of queues to drain is invalid or too complex");
+        }
+    }
+
+    /** An exclusive queue belongs to one connection, and nobody can empty a stream. */
+    private static boolean isLinked(QueueDefinition queue) {
+        return !queue.isExclusive() && !"stream".equals(queue.arguments().get("x-queue-type"));
+    }
+
+    /** Release 0.3.0 has stored addresses without a check. One that is usable is enough. */
+    public static List<BrokerAddress> addresses(Migration migration, VhostName vhost) throws BridgeException {
+
+        List<BrokerAddress> addresses = new ArrayList<>();
+        String fault = "is missing";
+        for (String broker : migration.brokers()) {
+            try {
+                BrokerAddress address = BrokerAddress.parse(broker).orVhost(vhost);
+                if (!address.isLocal()) {
+                    addresses.add(address);
+                }
+            } catch (InvalidAddressException e) {
+                fault = String.valueOf(e.getMessage());
+            }
+        }
+        if (addresses.isEmpty()) {
+            throw new BridgeException("the AMQP address of the other cluster " + fault);
+        }
+        return addresses;
+    }
+
+    @Override
+    public boolean isConcerned(ClusterDelta delta) {
+        return isUnderWay
+                && (!delta.definitions().equals(DefinitionsDelta.NONE)
+                        || !delta.placements().isEmpty());
+    }
+}

@@ -1,0 +1,22 @@
+package io.leveret.node.bridge.plan;
+
+/** When a message is acknowledged at its source. */
+public enum AckMode {
+    /** When the target has confirmed it. Nothing is lost; a failure may repeat messages. */
+    ON_CONFIRM("on-confirm"),
+    /** When it is published. A failure may lose or repeat messages. */
+    ON_PUBLISH("on-publish"),
+    /** Before it is published. A failure may lose messages. */
+    NO_ACK("no-ack");
+
+    private final String word;
+
+    AckMode(String word) {
+        this.word = word;
+    }
+
+    /** The word in parameters. */
+    public String word() {
+        return word;
+    }
+}

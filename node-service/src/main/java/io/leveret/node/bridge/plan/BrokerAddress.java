@@ -1,0 +1,198 @@
+package io.leveret.node.bridge.plan;
+
+import io.leveret.model.PercentEncoding;
+import io.leveret.model.ShortString;
+import io.leveret.model.VhostName;
+import io.leveret.node.amqp.client.ClientSettings;
+import io.leveret.node.tls.ClientTls;
+import java.net.URISyntaxException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An AMQP URI of one end of a bridge, by RabbitMQ's specification. Without a host, such as {@code amqp:///orders}, it
+ * means a vhost of this cluster.
+ *
+ * @param uri the whole text, with the password
+ * @param vhost null when the URI names none: that is "/"
+ */
+public record BrokerAddress(
+        String uri, boolean isLocal, @Nullable String vhost) {
+    private static final Pattern PARTS = Pattern.compile("(?i:amqps?)://([^/?#]*)(/[^?#]*)?(?:\\?[^#]*)?");
+    private static final String GUEST = "guest";
+    private static final int PORT = 5672;
+    private static final int TLS_PORT = 5671;
+    private static final int HEARTBEAT_SECONDS = 10;
+    private static final int CONNECT_MILLIS = 10_000;
+    private static final int SHORT_MAX = 65_535;
+    private static final String NUMBER = "[0-9]{1,9}";
+    private static final String MECHANISM = "(?i:" + String.join("|", ClientSettings.MECHANISMS) + ")";
+    /** Release 0.3.0 stored any value for these, so a wrong one must not stop a bridge. */
+    private static final Map<String, String> TOLERATED = Map.of(
+            "channel_max", NUMBER,
+            "frame_max", NUMBER,
+            "connection_timeout", NUMBER,
+            "depth", "[0-9]{1,3}",
+            "auth_mechanism", MECHANISM + "( " + MECHANISM + "){0,9}");
+
+    /** Does not have the text of the URI, because that may have a password. */
+    public static final class InvalidAddressException extends Exception {
+        InvalidAddressException(String reason) {
+            super(reason);
+        }
+    }
+
+    /** @throws InvalidAddressException if the text is no AMQP URI; its message begins with a verb */
+    public static BrokerAddress parse(String uri) throws InvalidAddressException {
+        Matcher parts = PARTS.matcher(uri);
+        if (!parts.matches()) {
+            throw new InvalidAddressException("is not an AMQP URI such as amqp://user:password@host:5672/vhost");
+        }
+        String authority = parts.group(1);
+        String path = parts.group(2);
+        boolean isLocal = authority.isEmpty() || authority.endsWith("@");
+        BrokerAddress address =
+                new BrokerAddress(uri, isLocal, path == null || (isLocal && path.length() == 1) ? null : vhost(path));
+        if (!isLocal) {
+            address.settings();
+        }
+        return address;
+    }
+
+    private static String vhost(String path) throws InvalidAddressException {
+        if (path.indexOf('/', 1) > 0) {
+            throw new InvalidAddressException("has more than one path segment; write %2f for a slash in a vhost");
+        }
+        String vhost;
+        try {
+            vhost = HostUri.decoded(path.substring(1));
+        } catch (IllegalArgumentException e) {
+            throw new InvalidAddressException("has invalid percent-encoding; write %25 for a literal %");
+        }
+        if (!ShortString.fits(vhost)) {
+            throw new InvalidAddressException("has a vhost that is longer than " + ShortString.BYTES_MAX + " bytes");
+        }
+        return vhost;
+    }
+
+    /** How to connect to an address that is not local. As in RabbitMQ, unknown query parameters are ignored. */
+    public ClientSettings settings() throws InvalidAddressException {
+        try {
+            HostUri parts = HostUri.parse(uri);
+            Map<String, String> options = new HashMap<>(parts.options());
+            List<String> mechanisms = mechanisms(options);
+            invalid(options).forEach(options::remove);
+            boolean isSecure = parts.scheme().equals("amqps");
+            ClientTls tls = ClientTls.of(options, false);
+            return new ClientSettings(
+                    parts.host(),
+                    parts.port() > 0 ? parts.port() : isSecure ? TLS_PORT : PORT,
+                    vhostName(),
+                    Objects.requireNonNullElse(parts.user(), GUEST),
+                    Objects.requireNonNullElse(parts.password(), GUEST),
+                    mechanisms,
+                    Math.min(SHORT_MAX, number(options, "heartbeat", HEARTBEAT_SECONDS)),
+                    number(options, "channel_max", 0),
+                    number(options, "frame_max", 0),
+                    Math.max(1, number(options, "connection_timeout", CONNECT_MILLIS)),
+                    isSecure ? tls : null);
+        } catch (URISyntaxException e) {
+            throw new InvalidAddressException("is not valid: " + e.getReason());
+        } catch (IllegalArgumentException e) {
+            throw new InvalidAddressException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** A sentence for the status of a link with these addresses, if one has TLS but accepts any certificate. */
+    public static Optional<String> unverified(Stream<BrokerAddress> addresses) {
+        return addresses
+                .filter(BrokerAddress::isUnverified)
+                .findFirst()
+                .map(each -> "the TLS certificate of " + each.shown()
+                        + " is not verified. Set verify=verify_peer in the URI, and cacertfile for a private CA");
+    }
+
+    private boolean isUnverified() {
+        try {
+            ClientTls tls = isLocal ? null : settings().tls();
+            return tls != null && !tls.isVerifying();
+        } catch (InvalidAddressException e) {
+            return false; // it never connects, and the status says why
+        }
+    }
+
+    /** The query parameters whose values are invalid, and so ignored. */
+    public List<String> ignoredOptions() {
+        try {
+            return isLocal ? List.of() : invalid(HostUri.parse(uri).options());
+        } catch (URISyntaxException e) {
+            throw new IllegalStateException("the address was not checked: " + e.getReason());
+        }
+    }
+
+    private static List<String> invalid(Map<String, String> options) {
+        return options.entrySet().stream()
+                .filter(each -> !each.getValue().matches(TOLERATED.getOrDefault(each.getKey(), "(?s).*")))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+    }
+
+    private static List<String> mechanisms(Map<String, String> options) {
+        List<String> known = Stream.of(options.getOrDefault("auth_mechanism", "")
+                        .toUpperCase(Locale.ROOT)
+                        .split(" ", -1))
+                .filter(ClientSettings.MECHANISMS::contains)
+                .toList();
+        return known.isEmpty() ? List.of("PLAIN", "AMQPLAIN") : known;
+    }
+
+    private static int number(Map<String, String> options, String name, int otherwise) throws InvalidAddressException {
+        String text = options.get(name);
+        if (text != null && !text.matches(NUMBER)) {
+            throw new InvalidAddressException("has a " + name + " that is not a number");
+        }
+        return text == null ? otherwise : Integer.parseInt(text);
+    }
+
+    /** The address of a vhost of this cluster. */
+    public static BrokerAddress local(VhostName vhost) {
+        return new BrokerAddress("amqp:///" + PercentEncoding.encode(vhost.value()), true, vhost.value());
+    }
+
+    /** The same address, with this vhost if it names none. */
+    public BrokerAddress orVhost(VhostName other) {
+        return vhost == null ? new BrokerAddress(uri, isLocal, other.value()) : this;
+    }
+
+    /** The name of the vhost. */
+    public String vhostName() {
+        return vhost == null ? "/" : vhost;
+    }
+
+    /** The vhost of this cluster that a local address means. */
+    public VhostName localVhost() {
+        return new VhostName(vhostName());
+    }
+
+    /** The URI without user, password and options, as lists and headers show it. */
+    public String shown() {
+        String plain = uri.replaceFirst("\\?.*", "");
+        int at = plain.lastIndexOf('@');
+        return at < 0 ? plain : plain.substring(0, plain.indexOf("://") + 3) + plain.substring(at + 1);
+    }
+
+    /** Without the password: the text of a record is what logs show. */
+    @Override
+    public String toString() {
+        return shown();
+    }
+}

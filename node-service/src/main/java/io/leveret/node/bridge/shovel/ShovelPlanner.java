@@ -1,0 +1,82 @@
+package io.leveret.node.bridge.shovel;
+
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.ParameterDefinition;
+import io.leveret.node.bridge.plan.BridgeException;
+import io.leveret.node.bridge.plan.BridgePlan;
+import io.leveret.node.bridge.plan.Planner;
+import io.leveret.node.bridge.plan.Plans;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.cluster.metadata.ClusterDelta;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.runtime.SerialExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The shovels that parameters of the component {@code shovel} ask for. */
+public final class ShovelPlanner implements Planner {
+    private static final String TASK_PREFIX = "shovel ";
+    private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final MetadataStore store;
+    private final SerialExecutor timers;
+
+    public ShovelPlanner(MetadataStore store, SerialExecutor timers) {
+        this.store = store;
+        this.timers = timers;
+    }
+
+    /** The task of a shovel in the metadata. */
+    public static String task(VhostName vhost, String name) {
+        return TASK_PREFIX + vhost + '\0' + name;
+    }
+
+    @Override
+    public void plan(ClusterImage image, Plans into) {
+        for (VhostName vhost : image.definitions().vhosts().keySet()) {
+            for (ParameterDefinition each : image.definitions().parameters(vhost)) {
+                if (each.component().equals(ShovelReader.COMPONENT)) {
+                    plan(each, into);
+                }
+            }
+        }
+    }
+
+    private static void plan(ParameterDefinition parameter, Plans into) {
+        String task = task(parameter.vhost(), parameter.name());
+        into.attempt(new Plans.Subject(task, "shovel", parameter.vhost(), parameter.name()), () -> {
+            ShovelDefinition shovel = ShovelReader.read(parameter);
+            if (shovel == null) {
+                throw new BridgeException("invalid definition: " + String.join("; ", ShovelReader.faults(parameter)));
+            } else if (!shovel.isPaused()) {
+                into.add(task, shovel);
+            }
+        });
+    }
+
+    /** Why the shovel of a stored parameter cannot be planned; null when it can. */
+    public static @Nullable String failure(ParameterDefinition parameter) {
+        Plans plans = new Plans();
+        plan(parameter, plans);
+        return plans.failures().stream().map(Plans.Failure::reason).findFirst().orElse(null);
+    }
+
+    @Override
+    public boolean isConcerned(ClusterDelta delta) {
+        return false;
+    }
+
+    /** Deletes a shovel that was to move a limited number of messages. */
+    @Override
+    public void done(BridgePlan plan) {
+        if (plan instanceof ShovelDefinition shovel) {
+            store.submit(new DefinitionChange.DeleteParameter(shovel.vhost(), ShovelReader.COMPONENT, shovel.name()))
+                    .whenComplete((outcome, failure) -> {
+                        if (failure != null) {
+                            timers.schedule(() -> done(plan), AGAIN_NANOS);
+                        }
+                    });
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package io.leveret.node.bridge.shovel;
+
+import io.leveret.model.VhostName;
+import io.leveret.node.bridge.plan.BridgePlan;
+import io.leveret.node.bridge.plan.Planner;
+import io.leveret.node.bridge.plan.Plans;
+import io.leveret.node.cluster.metadata.ClusterDelta;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The shovels from the configuration of this node. Other nodes may have others. */
+public final class StaticShovelPlanner implements Planner {
+    private static final String TASK_PREFIX = "static-shovel ";
+
+    private final Map<String, BridgePlan> plans = new TreeMap<>();
+
+    public StaticShovelPlanner(List<ShovelDefinition> shovels) {
+        for (ShovelDefinition each : shovels) {
+            if (!each.isPaused()) {
+                plans.put(task(each.vhost(), each.name()), each);
+            }
+        }
+    }
+
+    /** The task of a static shovel in the metadata. */
+    public static String task(VhostName vhost, String name) {
+        return TASK_PREFIX + vhost + '\0' + name;
+    }
+
+    @Override
+    public void plan(ClusterImage image, Plans into) {
+        plans.forEach(into::add);
+    }
+
+    @Override
+    public boolean isConcerned(ClusterDelta delta) {
+        return false;
+    }
+}

@@ -1,0 +1,178 @@
+package io.leveret.node.broker.auth.ldap;
+
+import com.unboundid.ldap.sdk.Attribute;
+import com.unboundid.ldap.sdk.DereferencePolicy;
+import com.unboundid.ldap.sdk.Filter;
+import com.unboundid.ldap.sdk.LDAPConnection;
+import com.unboundid.ldap.sdk.LDAPException;
+import com.unboundid.ldap.sdk.LDAPSearchException;
+import com.unboundid.ldap.sdk.ResultCode;
+import com.unboundid.ldap.sdk.SearchRequest;
+import com.unboundid.ldap.sdk.SearchResult;
+import com.unboundid.ldap.sdk.SearchResultEntry;
+import com.unboundid.ldap.sdk.SearchScope;
+import com.unboundid.ldap.sdk.SimpleBindRequest;
+import io.leveret.model.Causes;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A connection to one server. Each method blocks, and may throw {@link ServerFailedException}. One thread at a time. */
+final class Connection implements Directory {
+    private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+
+    /** Results that are not about one user or entry. Any other could be caused by a client, and so must not mean an outage. */
+    private static final Set<ResultCode> OUTAGES = Set.of(
+            ResultCode.BUSY,
+            ResultCode.UNAVAILABLE,
+            ResultCode.OTHER,
+            ResultCode.CONFIDENTIALITY_REQUIRED,
+            ResultCode.STRONG_AUTH_REQUIRED);
+
+    /** The server has given up on a search, which says nothing about the entry. */
+    private static final Set<ResultCode> UNANSWERED =
+            Set.of(ResultCode.TIME_LIMIT_EXCEEDED, ResultCode.ADMIN_LIMIT_EXCEEDED, ResultCode.OPERATIONS_ERROR);
+
+    private final LDAPConnection ldap;
+    private final Socket plain;
+    private final Duration timeout;
+    private Identity identity = Identity.ANONYMOUS;
+
+    Connection(LDAPConnection ldap, Socket plain, Duration timeout) {
+        this.ldap = ldap;
+        this.plain = plain;
+        this.timeout = timeout;
+    }
+
+    InetAddress address() {
+        return plain.getInetAddress();
+    }
+
+    Identity identity() {
+        return identity;
+    }
+
+    /** @throws RejectedException when the server refuses any but an anonymous bind */
+    void bind(Identity as) throws RejectedException {
+        // A failed bind leaves the connection anonymous.
+        identity = Identity.ANONYMOUS;
+        try {
+            ldap.bind(new SimpleBindRequest(as.name(), as.passwordBytes()));
+            identity = as;
+        } catch (LDAPException e) {
+            RejectedException rejection = rejection(e);
+            if (as.isUser()) {
+                throw new RejectedException("the bind as " + as + " failed: " + rejection.reason());
+            } else if (as.isService()) {
+                throw rejection;
+            }
+        }
+    }
+
+    @Override
+    public SearchMatches search(String base, Depth depth, String attribute, List<String> values)
+            throws RejectedException {
+        List<Filter> any = values.stream()
+                .map(each -> Filter.createEqualityFilter(attribute, each))
+                .toList();
+        SearchResult result = search(
+                base, depth, any.size() == 1 ? any.get(0) : Filter.createORFilter(any), SearchRequest.NO_ATTRIBUTES);
+        return new SearchMatches(
+                result.getSearchEntries().stream().map(SearchResultEntry::getDN).toList(),
+                result.getResultCode().equals(ResultCode.SUCCESS));
+    }
+
+    @Override
+    public Map<String, List<String>> read(String dn, Depth depth, String attribute) throws RejectedException {
+        SearchResult result = search(dn, depth, Filter.createPresenceFilter("objectClass"), attribute);
+        Map<String, List<String>> values = new LinkedHashMap<>();
+        for (SearchResultEntry entry : result.getSearchEntries()) {
+            for (Attribute each : entry.getAttributes()) {
+                values.put(each.getName(), List.of(each.getValues()));
+            }
+            if (!values.isEmpty()) {
+                return values;
+            }
+        }
+        if (!result.getResultCode().equals(ResultCode.SUCCESS)) {
+            throw new RejectedException(result.getResultCode().getName());
+        } else if (result.getSearchEntries().isEmpty()) {
+            throw new RejectedException("the server hides the entry");
+        }
+        return values;
+    }
+
+    private SearchResult search(String base, Depth depth, Filter filter, String attribute) throws RejectedException {
+        SearchScope scope = switch (depth) {
+            case BASE -> SearchScope.BASE;
+            case ONE_LEVEL -> SearchScope.ONE;
+            case SUBTREE -> SearchScope.SUB;
+        };
+        try {
+            return ldap.search(new SearchRequest(
+                    base, scope, DereferencePolicy.ALWAYS, NestedGroups.GROUPS_MAX, 0, false, filter, attribute));
+        } catch (LDAPSearchException e) {
+            if (e.getResultCode().equals(ResultCode.SIZE_LIMIT_EXCEEDED)) {
+                return e.getSearchResult();
+            } else if (UNANSWERED.contains(e.getResultCode())) {
+                throw new ServerFailedException("a search failed: " + words(e), false);
+            }
+            throw rejection(e);
+        }
+    }
+
+    private RejectedException rejection(LDAPException e) {
+        if (ResultCode.isClientSideResultCode(e.getResultCode()) || OUTAGES.contains(e.getResultCode())) {
+            throw failure(e);
+        }
+        return new RejectedException(words(e), e.getResultCode().equals(ResultCode.INVALID_CREDENTIALS));
+    }
+
+    /** The library's own messages repeat the request and its version, so this words the cause. */
+    ServerFailedException failure(Exception thrown) {
+        IOException io = null;
+        for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
+            if (cause instanceof SocketTimeoutException
+                    || (cause instanceof LDAPException e && e.getResultCode().equals(ResultCode.TIMEOUT))) {
+                return new ServerFailedException(Causes.timedOut("the request", timeout), true);
+            } else if (cause instanceof IOException inner && !(inner.getCause() instanceof LDAPException)) {
+                io = io == null ? inner : io;
+            }
+        }
+        return new ServerFailedException(describe(thrown, io), false);
+    }
+
+    private static String describe(Exception thrown, @Nullable IOException cause) {
+        return cause == null && thrown instanceof LDAPException e
+                ? words(e)
+                : Causes.describe(cause == null ? thrown : cause);
+    }
+
+    /** Active Directory tells a locked account from a wrong password only in the diagnostic message. */
+    private static String words(LDAPException e) {
+        String detail = ResultCode.isClientSideResultCode(e.getResultCode()) ? null : e.getDiagnosticMessage();
+        return e.getResultCode().getName()
+                + (detail == null || detail.isBlank()
+                        ? ""
+                        : " (" + detail.replaceAll("\\p{Cntrl}", " ").strip() + ")");
+    }
+
+    /** The socket goes first, because closing TLS would wait for a frozen server. */
+    void close() {
+        try {
+            plain.close();
+        } catch (IOException e) {
+            LOG.debug("cannot close an LDAP connection", e);
+        }
+        ldap.close();
+    }
+}

@@ -1,0 +1,166 @@
+package io.leveret.node.broker.auth.ldap;
+
+import com.unboundid.ldap.sdk.ExtendedResult;
+import com.unboundid.ldap.sdk.LDAPConnection;
+import com.unboundid.ldap.sdk.LDAPConnectionOptions;
+import com.unboundid.ldap.sdk.LDAPException;
+import com.unboundid.ldap.sdk.ResultCode;
+import com.unboundid.ldap.sdk.extensions.StartTLSExtendedRequest;
+import io.leveret.model.Causes;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import javax.net.SocketFactory;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
+
+/** Opens connections, with TLS if it is configured. Blocks. Any thread. */
+final class Connector {
+    /** Enough for an entry that lists ten thousand groups. */
+    private static final int MESSAGE_BYTES_MAX = 2 << 20;
+
+    private final ServerSettings settings;
+    private final int timeoutMillis;
+    private final AddressSelector order = new AddressSelector();
+
+    Connector(ServerSettings settings) {
+        this.settings = settings;
+        this.timeoutMillis = Math.toIntExact(settings.timeout().toMillis());
+    }
+
+    /** @throws ServerFailedException also when the server's certificate is refused */
+    Connection open(String host) {
+        Socket plain;
+        try {
+            plain = connect(order.toTry(List.of(InetAddress.getAllByName(host))));
+        } catch (IOException e) {
+            throw new ServerFailedException(Causes.describe(e), false);
+        }
+        ServerSettings.Tls tls = settings.tls();
+        LDAPConnection ldap = new LDAPConnection(options());
+        Connection connection = new Connection(ldap, plain, settings.timeout());
+        try {
+            plain.setSoTimeout(timeoutMillis);
+            ldap.setSocketFactory(new ConnectedSocketFactory(
+                    tls == null || tls.isStartTls()
+                            ? plain
+                            : tls.client().sockets(tls.versions()).createSocket(plain, host, settings.port(), true)));
+            ldap.connect(host, plain.getInetAddress(), settings.port(), timeoutMillis);
+            if (tls != null) {
+                secure(ldap, host, tls);
+            }
+            return connection;
+        } catch (IOException | LDAPException e) {
+            tryLast(connection.address());
+            connection.close();
+            throw connection.failure(e);
+        }
+    }
+
+    /** After a failure, new connections prefer the other addresses of its host. */
+    void tryLast(InetAddress address) {
+        order.tryLast(address);
+    }
+
+    private Socket connect(List<InetAddress> addresses) throws IOException {
+        for (int i = 0; ; i++) {
+            Socket socket = new Socket();
+            try {
+                socket.connect(
+                        new InetSocketAddress(addresses.get(i), settings.port()),
+                        Math.max(1, timeoutMillis / addresses.size()));
+                return socket;
+            } catch (IOException e) {
+                socket.close();
+                tryLast(addresses.get(i));
+                if (i == addresses.size() - 1) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private LDAPConnectionOptions options() {
+        LDAPConnectionOptions options = new LDAPConnectionOptions();
+        // One request at a time needs no thread that reads.
+        options.setUseSynchronousMode(true);
+        // A referral would take the password to a server that nobody has configured.
+        options.setFollowReferrals(false);
+        options.setConnectTimeoutMillis(timeoutMillis);
+        options.setResponseTimeoutMillis(timeoutMillis);
+        options.setMaxMessageSize(MESSAGE_BYTES_MAX);
+        options.setUseLinger(false, 0);
+        return options;
+    }
+
+    private static void secure(LDAPConnection ldap, String host, ServerSettings.Tls tls)
+            throws IOException, LDAPException {
+        if (tls.isStartTls()) {
+            ExtendedResult result = ldap.processExtendedOperation(
+                    new StartTLSExtendedRequest(tls.client().sockets(tls.versions())));
+            if (!result.getResultCode().equals(ResultCode.SUCCESS)) {
+                throw new LDAPException(result);
+            }
+        }
+        SSLSession session = ldap.getSSLSession();
+        if (session == null || session.getProtocol().equals("NONE")) {
+            throw new SSLException("the TLS handshake did not complete");
+        }
+        tls.client().checkDepth(session);
+        String name = tls.client().verifiedName(host);
+        if (name != null && !tls.allowsWildcards() && needsWildcard(session, name)) {
+            throw new SSLException("its certificate matches " + name
+                    + " only by a wildcard. Set auth_ldap.ssl_options.hostname_verification = wildcard");
+        }
+    }
+
+    /** Java has matched the name as for HTTPS. Erlang accepts a wildcard in an alternative name only on request. */
+    private static boolean needsWildcard(SSLSession session, String name) throws SSLException {
+        Collection<List<?>> alternatives;
+        try {
+            alternatives = ((X509Certificate) session.getPeerCertificates()[0]).getSubjectAlternativeNames();
+        } catch (CertificateParsingException e) {
+            throw new SSLException(e);
+        }
+        List<String> names = Objects.requireNonNullElse(alternatives, List.<List<?>>of()).stream()
+                .map(each -> String.valueOf(each.get(1)))
+                .toList();
+        return names.stream().anyMatch(each -> each.contains("*"))
+                && names.stream().noneMatch(name::equalsIgnoreCase);
+    }
+
+    /** Hands the library a socket that is connected already. */
+    private static final class ConnectedSocketFactory extends SocketFactory {
+        private final Socket socket;
+
+        ConnectedSocketFactory(Socket socket) {
+            this.socket = socket;
+        }
+
+        @Override
+        public Socket createSocket(String host, int port) {
+            return socket;
+        }
+
+        @Override
+        public Socket createSocket(String host, int port, InetAddress local, int localPort) {
+            return socket;
+        }
+
+        @Override
+        public Socket createSocket(InetAddress host, int port) {
+            return socket;
+        }
+
+        @Override
+        public Socket createSocket(InetAddress host, int port, InetAddress local, int localPort) {
+            return socket;
+        }
+    }
+}

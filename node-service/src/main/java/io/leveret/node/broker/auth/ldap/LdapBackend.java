@@ -1,0 +1,218 @@
+package io.leveret.node.broker.auth.ldap;
+
+import io.leveret.model.ShortString;
+import io.leveret.model.UserName;
+import io.leveret.node.broker.auth.Account;
+import io.leveret.node.broker.auth.AuthBackend;
+import io.leveret.node.broker.auth.Authorizer;
+import io.leveret.node.broker.auth.LoginResult;
+import io.leveret.node.broker.auth.ldap.LoginSettings.Lookup;
+import io.leveret.node.broker.auth.ldap.ServerPool.Purpose;
+import io.leveret.node.broker.auth.ldap.ServerPool.Request;
+import io.leveret.node.broker.auth.ldap.Template.Syntax;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks a password by a bind, finds the user's DN, and asks for the tags. The state of an account is its DN and, if later
+ * queries must bind as the user, the password. Any thread.
+ */
+final class LdapBackend implements AuthBackend {
+    /** A server closes the connection for a huge request, which would look like an outage. */
+    static final int PASSWORD_BYTES_MAX = 1_024;
+
+    private final ServerPool servers;
+    private final LoginSettings logins;
+    private final Queries queries;
+
+    LdapBackend(ServerPool servers, LoginSettings logins, Queries queries) {
+        this.servers = servers;
+        this.logins = logins;
+        this.queries = queries;
+    }
+
+    @Override
+    public String name() {
+        return LDAP;
+    }
+
+    @Override
+    public CompletionStage<LoginResult> authenticate(String user, byte @Nullable [] password, Consumer<String> notes) {
+        if (user.isBlank() || user.getBytes(StandardCharsets.UTF_8).length > ShortString.BYTES_MAX) {
+            return refused("the name is empty, or has more than " + ShortString.BYTES_MAX + " bytes");
+        }
+        Variables name = Variables.ofLogin(user, null);
+        String filled = logins.dnPattern().fill(name::get, Syntax.DN);
+        String bindName = logins.bindPattern().fill(name::get, Syntax.DN);
+        if (filled == null || bindName == null || bindName.isBlank()) {
+            return refused("the name is not of the form DOMAIN\\user, which the pattern needs");
+        }
+        Identity otherBind = logins.otherBind();
+        if (password == null) {
+            return otherBind == null
+                    ? refused("a login without a password needs auth_ldap.other_bind")
+                    : logIn(new LoginAttempt(user, filled, otherBind, notes));
+        }
+        // Servers take a bind without a password for an anonymous one, and some end a password at its first NUL.
+        if (password.length == 0 || password[0] == 0) {
+            return refused("the password is empty");
+        } else if (password.length > PASSWORD_BYTES_MAX) {
+            return refused("the password has more than " + PASSWORD_BYTES_MAX + " bytes");
+        }
+        return logIn(new LoginAttempt(user, filled, Identity.user(bindName, password), notes));
+    }
+
+    private static CompletionStage<LoginResult> refused(String reason) {
+        return CompletableFuture.completedFuture(new LoginResult.Refused(reason));
+    }
+
+    /**
+     * @param filled the result of {@code user_dn_pattern}
+     * @param identity the user, or the account for queries if a certificate has proven the name
+     */
+    private record LoginAttempt(String user, String filled, Identity identity, Consumer<String> notes) {}
+
+    private CompletionStage<LoginResult> logIn(LoginAttempt login) {
+        return servers.submit(request -> {
+            try {
+                return logIn(login, request);
+            } catch (RejectedException e) {
+                return new LoginResult.Refused(e.reason());
+            }
+        });
+    }
+
+    private LoginResult logIn(LoginAttempt login, Request request) throws RejectedException {
+        Lookup lookup = logins.lookup();
+        Identity searcher = lookup == null ? null : lookup.account();
+        // As in RabbitMQ, a login by certificate skips the lookup before the bind.
+        if (lookup != null && searcher != null && login.identity().isUser()) {
+            String dn = request.call(
+                    Purpose.SEARCH, searcher, connection -> find(lookup, login.filled(), connection, login.notes()));
+            return bind(login, new Identity(dn, login.identity().password(), null), any -> dn, request);
+        }
+        return bind(
+                login,
+                login.identity(),
+                connection -> lookup != null && searcher == null
+                        ? find(lookup, login.filled(), connection, login.notes())
+                        : login.filled(),
+                request);
+    }
+
+    private LoginResult bind(LoginAttempt login, Identity as, ServerPool.LdapOperation<String> dn, Request request)
+            throws RejectedException {
+        Identity otherBind = logins.otherBind();
+        ServerPool.LdapOperation<String> bound = connection -> {
+            login.notes().accept(as.isUser() ? "bound as " + as : "no password to check");
+            return dn.on(connection);
+        };
+        if (otherBind == null || !as.isUser()) {
+            return request.call(Purpose.LOGIN, as, connection -> accept(login, bound.on(connection), connection));
+        }
+        String found = request.call(Purpose.LOGIN, as, bound);
+        return request.call(Purpose.SEARCH, otherBind, connection -> accept(login, found, connection));
+    }
+
+    /** Without exactly one entry, RabbitMQ takes the searched value for the DN, and so users can also log in with their DN. */
+    private static String find(Lookup lookup, String value, Directory directory, Consumer<String> notes) {
+        Directory.SearchMatches found;
+        try {
+            found = directory.search(lookup.base(), Directory.Depth.SUBTREE, lookup.attribute(), List.of(value));
+        } catch (RejectedException e) {
+            // This is the operator's to mend, and says nothing about a password.
+            throw ServerPool.unavailable("the search in auth_ldap.dn_lookup_base failed: " + e.reason());
+        }
+        if (found.isComplete() && found.dns().size() == 1) {
+            return found.dns().get(0);
+        }
+        notes.accept(found.dns().size() + " entries in " + lookup.base() + " have " + lookup.attribute() + "=" + value);
+        return value;
+    }
+
+    private LoginResult accept(LoginAttempt login, String dn, Directory directory) {
+        login.notes().accept("the DN is " + dn);
+        QueryContext evaluation = new QueryContext(Variables.ofLogin(login.user(), dn), directory, login.notes());
+        List<String> tags = new ArrayList<>();
+        for (Map.Entry<String, Query> each : queries.tags().entrySet()) {
+            Outcome outcome = each.getValue().evaluate(evaluation);
+            if (outcome == Outcome.ABORTED) {
+                return new LoginResult.Refused("the query for the tag " + each.getKey() + " has failed");
+            } else if (outcome == Outcome.YES) {
+                tags.add(each.getKey());
+            }
+        }
+        boolean needsPassword = logins.otherBind() == null && queries.accessUsesDirectory();
+        return new LoginResult.Accepted(new Account(
+                new UserName(login.user()),
+                tags,
+                Account.NEVER,
+                needsPassword ? List.of(dn, login.identity().password()) : List.of(dn)));
+    }
+
+    @Override
+    public Authorizer rights(Account account) {
+        List<String> state = account.state();
+        Identity own = state.size() > 1 ? new Identity(state.get(0), state.get(1), null) : null;
+        Identity otherBind = logins.otherBind();
+        return new LdapAuthorizer(
+                account.name().value(), state.get(0), otherBind == null ? own : otherBind, queries, servers);
+    }
+
+    /** It also tries the service accounts and the lookup, without which nobody logs in. */
+    @Override
+    public CompletionStage<Void> probe() {
+        return servers.submit(this::tryAccounts).thenAccept(any -> {});
+    }
+
+    private boolean tryAccounts(Request request) {
+        Lookup lookup = logins.lookup();
+        Identity searcher = lookup == null ? null : lookup.account();
+        Identity otherBind = logins.otherBind();
+        Identity first = searcher != null ? searcher : otherBind != null ? otherBind : Identity.ANONYMOUS;
+        try {
+            request.call(Purpose.PROBE, first, connection -> {
+                if (lookup != null && searcher != null) {
+                    find(lookup, "leveret-probe", connection, note -> {});
+                }
+                return true;
+            });
+            if (otherBind != null && !otherBind.bindsLike(first)) {
+                request.call(Purpose.LOGIN, otherBind, connection -> true);
+            }
+            String groups = queries.groupBase();
+            if (otherBind != null && groups != null) {
+                request.call(Purpose.SEARCH, otherBind, connection -> searchGroups(groups, connection));
+            }
+            return true;
+        } catch (RejectedException e) {
+            throw ServerPool.unavailable(e.reason());
+        }
+    }
+
+    /** To a query, a wrong base only says that nobody is a member. */
+    private static Directory.SearchMatches searchGroups(String base, Directory directory) {
+        try {
+            return directory.search(base, Directory.Depth.BASE, "objectClass", List.of("top"));
+        } catch (RejectedException e) {
+            throw ServerPool.unavailable("the search in auth_ldap.group_lookup_base failed: " + e.reason());
+        }
+    }
+
+    @Override
+    public Duration timeout() {
+        return servers.timeout();
+    }
+
+    @Override
+    public void close() {
+        servers.close();
+    }
+}

@@ -1,0 +1,13 @@
+package io.leveret.node.broker.auth.ldap;
+
+import io.leveret.node.broker.auth.AuthBackend;
+import io.leveret.node.broker.auth.BackendSettings;
+import java.util.function.LongSupplier;
+
+/** The keys {@code auth_ldap.*}. */
+public record LdapSettings(ServerSettings servers, LoginSettings logins, Queries queries) implements BackendSettings {
+    @Override
+    public AuthBackend open(LongSupplier currentTimeMillis) {
+        return new LdapBackend(new ServerPool(servers, currentTimeMillis), logins, queries);
+    }
+}

@@ -1,0 +1,64 @@
+package io.leveret.node.broker.auth.ldap;
+
+import io.leveret.model.settings.ErlangTerm;
+import io.leveret.node.broker.auth.AccessCheck;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The queries that give a user's tags and rights. Immutable. */
+public final class Queries {
+    private final Query vhost;
+    private final Query resource;
+    private final Query topic;
+    private final boolean accessUsesDirectory;
+    private final Map<String, Query> tags;
+    private final @Nullable String groupBase;
+
+    /**
+     * Reads the Erlang source of each setting.
+     *
+     * @param groupBase where nested groups are searched
+     * @throws IllegalArgumentException names the setting and the term that is wrong
+     */
+    public Queries(String vhost, String resource, String topic, String tags, @Nullable String groupBase) {
+        QueryParser parser = new QueryParser(groupBase);
+        this.vhost = read("vhost_access_query", vhost, parser::query);
+        this.resource = read("resource_access_query", resource, parser::query);
+        this.topic = read("topic_access_query", topic, parser::query);
+        this.accessUsesDirectory = parser.usesDirectory();
+        this.tags = read("tag_queries", tags, parser::tags);
+        this.groupBase = parser.usesGroupBase() ? groupBase : null;
+    }
+
+    private static <T> T read(String key, String source, Function<ErlangTerm, T> parser) {
+        try {
+            return parser.apply(ErlangTerm.parse(source));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("auth_ldap." + key + ": " + e.getMessage(), e);
+        }
+    }
+
+    Query of(AccessCheck question) {
+        return switch (question.kind()) {
+            case VHOST -> vhost;
+            case TOPIC -> topic;
+            default -> resource;
+        };
+    }
+
+    /** Whether a check after the login can need the server. */
+    boolean accessUsesDirectory() {
+        return accessUsesDirectory;
+    }
+
+    /** Null if no query searches nested groups. */
+    @Nullable
+    String groupBase() {
+        return groupBase;
+    }
+
+    Map<String, Query> tags() {
+        return tags;
+    }
+}

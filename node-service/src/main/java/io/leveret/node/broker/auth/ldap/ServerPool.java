@@ -1,0 +1,258 @@
+package io.leveret.node.broker.auth.ldap;
+
+import io.leveret.model.Causes;
+import io.leveret.node.broker.auth.AuthBackend;
+import io.leveret.node.broker.auth.BackendUnavailableException;
+import io.leveret.node.runtime.WorkerPool;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The servers, their idle connections, and the threads that wait for them. A server that has failed is tried last until a probe
+ * reaches it, so only the probe pays for its timeout. Any thread. Bound: {@link #WAITING_MAX} requests.
+ */
+final class ServerPool implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ServerPool.class);
+
+    /** Enough for the clients of a failed node. */
+    static final int WAITING_MAX = 4_096;
+
+    /** A connection stays bound when the password changes or the account is disabled. */
+    static final Duration BIND_VALID = Duration.ofSeconds(30);
+
+    private final ServerSettings settings;
+    private final LongSupplier clock;
+    private final Connector connector;
+    private final ServiceAccountBinder serviceBinds;
+    private final List<Server> servers;
+    private final WorkerPool workers;
+    private volatile boolean isClosed;
+
+    enum Purpose {
+        /** It binds, to check the password. */
+        LOGIN,
+        /** It may use an earlier bind. */
+        SEARCH,
+        /** It binds, and tries failed servers in their place. */
+        PROBE
+    }
+
+    interface LdapOperation<T> {
+        T on(Connection connection) throws RejectedException;
+    }
+
+    private record PooledConnection(Connection connection, long boundAt, long usedAt) {}
+
+    ServerPool(ServerSettings settings, LongSupplier currentTimeMillis) {
+        this.settings = settings;
+        this.clock = currentTimeMillis;
+        this.connector = new Connector(settings);
+        this.serviceBinds = new ServiceAccountBinder(currentTimeMillis);
+        this.servers = settings.hosts().stream().map(Server::new).toList();
+        this.workers = new WorkerPool("ldap", settings.poolSize(), WAITING_MAX);
+    }
+
+    Duration timeout() {
+        return settings.overallTimeout();
+    }
+
+    /** Runs a task on a thread that may block. */
+    <T> CompletionStage<T> submit(Function<Request, T> task) {
+        Request request = new Request(clock.getAsLong() + timeout().toMillis());
+        try {
+            return CompletableFuture.supplyAsync(() -> task.apply(request), workers);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(
+                    unavailable(isClosed ? "the node is stopping" : WAITING_MAX + " requests are waiting"));
+        }
+    }
+
+    static BackendUnavailableException unavailable(String reason) {
+        return new BackendUnavailableException(AuthBackend.LDAP, reason);
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        workers.close();
+        servers.forEach(Server::closeIdle);
+    }
+
+    /** One login, check or probe. One thread. */
+    final class Request {
+        private final long deadline;
+
+        private Request(long deadline) {
+            this.deadline = deadline;
+        }
+
+        /**
+         * Binds and does the work on the first server that answers. The work may run more than once.
+         *
+         * @throws BackendUnavailableException with the failure of each server, or at once for a service account's wrong password
+         */
+        <T> T call(Purpose purpose, Identity as, LdapOperation<T> work) throws RejectedException {
+            if (as.isService()) {
+                serviceBinds.check(as);
+            }
+            Deque<Server> untried = inOrder(purpose);
+            Set<Server> retried = new HashSet<>();
+            Map<Server, String> failures = new LinkedHashMap<>();
+            while (!untried.isEmpty() && clock.getAsLong() < deadline) {
+                Server server = untried.removeFirst();
+                PooledConnection idle = retried.contains(server) ? null : server.take(as);
+                try {
+                    return attempt(server, idle, purpose, as, work);
+                } catch (ServerFailedException e) {
+                    failures.put(server, server + ": " + e.getMessage());
+                    server.closeIdle();
+                    // An idle connection may be stale. After a timeout, the other servers are the better bet.
+                    boolean mayBeStale = idle != null && retried.add(server);
+                    if (mayBeStale && !e.isTimeout()) {
+                        untried.addFirst(server);
+                        continue;
+                    } else if (mayBeStale) {
+                        untried.addLast(server);
+                    }
+                    server.setFailure(String.valueOf(e.getMessage()));
+                }
+            }
+            throw unavailable(
+                    failures.isEmpty()
+                            ? Causes.timedOut("waiting for a connection", timeout())
+                            : String.join("; ", failures.values()));
+        }
+
+        private Deque<Server> inOrder(Purpose purpose) {
+            Deque<Server> order = new ArrayDeque<>();
+            List<Server> failed = new ArrayList<>();
+            for (Server each : servers) {
+                each.closeExpired();
+                (each.hasFailed() && purpose != Purpose.PROBE ? failed : order).add(each);
+            }
+            order.addAll(failed);
+            return order;
+        }
+
+        private <T> T attempt(
+                Server server, @Nullable PooledConnection idle, Purpose purpose, Identity as, LdapOperation<T> work)
+                throws RejectedException {
+            Connection connection = idle == null ? connector.open(server.host) : idle.connection();
+            long boundAt = idle == null ? clock.getAsLong() : idle.boundAt();
+            boolean isUsable = false;
+            try {
+                if (purpose != Purpose.SEARCH || !connection.identity().bindsLike(as) || isOlder(boundAt, BIND_VALID)) {
+                    boundAt = clock.getAsLong();
+                    if (as.isService()) {
+                        serviceBinds.bind(connection, server.host, as);
+                    } else {
+                        connection.bind(as);
+                    }
+                }
+                T result = work.on(connection);
+                isUsable = true;
+                return result;
+            } catch (RejectedException e) {
+                isUsable = true;
+                throw e;
+            } catch (ServerFailedException e) {
+                connector.tryLast(connection.address());
+                throw e;
+            } finally {
+                if (isUsable) {
+                    server.setFailure(null);
+                    server.keep(new PooledConnection(connection, boundAt, clock.getAsLong()));
+                } else {
+                    connection.close();
+                }
+            }
+        }
+    }
+
+    /** Also after the clock was set back. */
+    private boolean isOlder(long time, Duration age) {
+        return Math.abs(clock.getAsLong() - time) >= age.toMillis();
+    }
+
+    /** Closing a connection does not block, so it may happen under the lock. */
+    private final class Server {
+        private final String host;
+        /** The most recently used first. */
+        private final Deque<PooledConnection> idle = new ArrayDeque<>();
+
+        private boolean hasFailed;
+
+        Server(String host) {
+            this.host = host;
+        }
+
+        /** One that is bound as wanted, or else one that no service account will want again. */
+        synchronized @Nullable PooledConnection take(Identity as) {
+            PooledConnection chosen = null;
+            for (PooledConnection each : idle) {
+                Identity bound = each.connection().identity();
+                if (bound.bindsLike(as)) {
+                    chosen = each;
+                    break;
+                } else if (chosen == null && (bound.isUser() || bound.equals(Identity.ANONYMOUS))) {
+                    chosen = each;
+                }
+            }
+            idle.remove(chosen);
+            return chosen;
+        }
+
+        synchronized void keep(PooledConnection pooled) {
+            idle.addFirst(pooled);
+            closeExpired();
+        }
+
+        synchronized void closeExpired() {
+            while (!idle.isEmpty()
+                    && (isClosed
+                            || idle.size() > settings.poolSize()
+                            || isOlder(idle.getLast().usedAt(), settings.idleTimeout()))) {
+                idle.removeLast().connection().close();
+            }
+        }
+
+        synchronized void closeIdle() {
+            idle.forEach(each -> each.connection().close());
+            idle.clear();
+        }
+
+        synchronized boolean hasFailed() {
+            return hasFailed;
+        }
+
+        /** @param reason null if it has answered */
+        synchronized void setFailure(@Nullable String reason) {
+            if (reason != null && !hasFailed) {
+                LOG.warn("LDAP server {} has failed: {}", this, reason);
+            } else if (reason == null && hasFailed) {
+                LOG.info("LDAP server {} answers again", this);
+            }
+            hasFailed = reason != null;
+        }
+
+        @Override
+        public String toString() {
+            return host + ":" + settings.port();
+        }
+    }
+}

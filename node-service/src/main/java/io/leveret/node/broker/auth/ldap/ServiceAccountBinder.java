@@ -1,0 +1,64 @@
+package io.leveret.node.broker.auth.ldap;
+
+import io.leveret.node.broker.auth.AuthBackend;
+import io.leveret.node.broker.auth.BackendUnavailableException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+
+/**
+ * Binds the service accounts, and does not repeat a wrong password at once: Active Directory locks an account after a few.
+ * Any thread. Bound: the two configured accounts.
+ */
+final class ServiceAccountBinder {
+    static final Duration PAUSE = Duration.ofMinutes(1);
+
+    private final LongSupplier clock;
+    /** By name and password, because the two settings often name one account. */
+    private final Map<List<String>, Refusal> refusals = new ConcurrentHashMap<>();
+    /** By host, name and password. */
+    private final Map<List<String>, CompletableFuture<Boolean>> running = new ConcurrentHashMap<>();
+
+    private record Refusal(String reason, long atMillis) {}
+
+    ServiceAccountBinder(LongSupplier currentTimeMillis) {
+        this.clock = currentTimeMillis;
+    }
+
+    /** @throws BackendUnavailableException during the pause after a refusal of this account */
+    void check(Identity account) {
+        Refusal last = refusals.get(List.of(account.name(), account.password()));
+        if (last != null && Math.abs(clock.getAsLong() - last.atMillis()) < PAUSE.toMillis()) {
+            throw new BackendUnavailableException(AuthBackend.LDAP, last.reason());
+        }
+    }
+
+    /** Blocks. Of concurrent binds, one goes ahead, so that a burst of logins tries a wrong password once. */
+    void bind(Connection connection, String host, Identity account) {
+        List<String> key = List.of(host, account.name(), account.password());
+        CompletableFuture<Boolean> own = new CompletableFuture<>();
+        CompletableFuture<Boolean> ahead = running.putIfAbsent(key, own);
+        try {
+            if (ahead != null) {
+                ahead.join();
+            }
+            check(account);
+            connection.bind(account);
+        } catch (RejectedException e) {
+            String reason = "the bind of " + account.setting() + " failed: " + e.reason();
+            if (!e.isInvalidCredentials()) {
+                throw new ServerFailedException(reason, false);
+            }
+            Refusal refusal = new Refusal(
+                    host + ": " + reason + ". It is tried again after " + PAUSE.toSeconds() + " s", clock.getAsLong());
+            refusals.put(List.of(account.name(), account.password()), refusal);
+            throw new BackendUnavailableException(AuthBackend.LDAP, refusal.reason());
+        } finally {
+            running.remove(key, own);
+            own.complete(true);
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package io.leveret.node.broker.auth.ldap;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** A pattern with variables. Their values stay text: they add no part to a DN, no operator to a regex, and no variable. Pure. */
+public final class Template {
+    private static final Pattern VARIABLE = Pattern.compile("\\$\\{([A-Za-z_][\\w.]*)}");
+    private static final String SPECIAL_IN_DN = "\"+,;<=>\\";
+
+    private final String source;
+    /** The texts before, between and after the variables. */
+    private final List<String> literals = new ArrayList<>();
+
+    private final List<Variable> variables = new ArrayList<>();
+
+    enum Syntax {
+        TEXT,
+        /** A DN, or another name to bind with, such as {@code user@domain}. */
+        DN,
+        REGEX
+    }
+
+    /** @throws IllegalArgumentException when it names an unknown variable */
+    Template(String source) {
+        this.source = source;
+        Matcher found = VARIABLE.matcher(source);
+        int end = 0;
+        while (found.find()) {
+            literals.add(source.substring(end, found.start()));
+            variables.add(Variable.named(found.group(1)));
+            end = found.end();
+        }
+        literals.add(source.substring(end));
+    }
+
+    /**
+     * A pattern that turns a login name into a DN.
+     *
+     * @throws IllegalArgumentException when it names a variable that has no value before the login
+     */
+    public static Template ofLogin(String source) {
+        Template template = new Template(source);
+        for (Variable each : template.variables) {
+            if (each != Variable.USERNAME && each != Variable.AD_DOMAIN && each != Variable.AD_USER) {
+                throw new IllegalArgumentException(
+                        each + " has no value before the login (expected ${username}, ${ad_domain} or ${ad_user})");
+            }
+        }
+        return template;
+    }
+
+    /** Null if a variable has no value. */
+    @Nullable
+    String fill(Function<Variable, @Nullable String> values, Syntax syntax) {
+        if (variables.isEmpty()) {
+            return source;
+        }
+        StringBuilder text = new StringBuilder();
+        // Before any "attribute=", the value is a whole DN or a name in another form, and so is not escaped.
+        boolean isAttributeValue = false;
+        boolean isQuoted = false;
+        for (int i = 0; i < variables.size(); i++) {
+            String value = values.apply(variables.get(i));
+            if (value == null) {
+                return null;
+            }
+            text.append(literals.get(i));
+            isAttributeValue |= syntax == Syntax.DN && literals.get(i).contains("=");
+            if (syntax == Syntax.REGEX) {
+                // An open \Q is closed around the value, which could have a \E of its own.
+                isQuoted = endsQuoted(literals.get(i), isQuoted);
+                text.append(isQuoted ? "\\E" : "");
+                appendToRegex(value, text);
+                text.append(isQuoted ? "\\Q" : "");
+            } else if (isAttributeValue && variables.get(i) != Variable.USER_DN) {
+                appendToDn(value, text);
+            } else {
+                text.append(value);
+            }
+        }
+        return text.append(literals.get(variables.size())).toString();
+    }
+
+    private static boolean endsQuoted(String regex, boolean beginsQuoted) {
+        boolean isQuoted = beginsQuoted;
+        int at = 0;
+        while (at < regex.length()) {
+            boolean isSwitch = regex.startsWith(isQuoted ? "\\E" : "\\Q", at);
+            at += isSwitch || (!isQuoted && regex.charAt(at) == '\\') ? 2 : 1;
+            isQuoted ^= isSwitch;
+        }
+        return isQuoted;
+    }
+
+    /** Unlike {@link Pattern#quote}, this also works in a character class. */
+    private static void appendToRegex(String value, StringBuilder text) {
+        for (int i = 0; i < value.length(); i++) {
+            char each = value.charAt(i);
+            if (each > ' ' && each <= '~' && each != '_' && !Character.isLetterOrDigit(each)) {
+                text.append('\\');
+            }
+            text.append(each);
+        }
+    }
+
+    /** RFC 4514, section 2.4. */
+    private static void appendToDn(String value, StringBuilder text) {
+        for (int i = 0; i < value.length(); i++) {
+            char each = value.charAt(i);
+            boolean isAtEdge = (i == 0 && (each == '#' || each == ' ')) || (i == value.length() - 1 && each == ' ');
+            if (each < ' ') {
+                text.append("\\%02X".formatted((int) each));
+            } else {
+                text.append(isAtEdge || SPECIAL_IN_DN.indexOf(each) >= 0 ? "\\" : "")
+                        .append(each);
+            }
+        }
+    }
+
+    @Override
+    public String toString() {
+        return source;
+    }
+}

@@ -1,0 +1,44 @@
+package io.leveret.node.broker.auth.ldap;
+
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What a pattern can name as <code>${word}</code>. */
+enum Variable {
+    USERNAME("username"),
+    USER_DN("user_dn"),
+    AD_DOMAIN("ad_domain"),
+    AD_USER("ad_user"),
+    VHOST("vhost"),
+    RESOURCE("resource"),
+    NAME("name"),
+    PERMISSION("permission"),
+    ROUTING_KEY("routing_key"),
+    /** RabbitMQ sets the last two only for MQTT, so here they never have a value. */
+    CLIENT_ID("client_id"),
+    TOPIC_CLIENT_ID("variable_map.client_id");
+
+    private final String word;
+
+    Variable(String word) {
+        this.word = word;
+    }
+
+    /** @throws IllegalArgumentException when there is no such variable */
+    static Variable named(String word) {
+        return Stream.of(values())
+                .filter(each -> each.word.equals(word))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("unknown variable '" + word + "' (expected "
+                        + Stream.of(values())
+                                .limit(CLIENT_ID.ordinal())
+                                .map(each -> each.word)
+                                .collect(Collectors.joining(", "))
+                        + ")"));
+    }
+
+    @Override
+    public String toString() {
+        return "${" + word + "}";
+    }
+}

@@ -1,0 +1,5 @@
+/** Logins and rights from an LDAP directory. Start with {@link io.leveret.node.broker.auth.ldap.LdapBackend}. */
+@NullMarked
+package io.leveret.node.broker.auth.ldap;
+
+import org.jspecify.annotations.NullMarked;

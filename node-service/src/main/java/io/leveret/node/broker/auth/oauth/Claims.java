@@ -1,0 +1,42 @@
+package io.leveret.node.broker.auth.oauth;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the values of a token, which may be of any JSON type. One of another type counts as absent. Pure. */
+final class Claims {
+    private static final int QUOTED_LENGTH_MAX = 200;
+
+    private Claims() {}
+
+    /** The strings of an array, or a single one. */
+    static List<String> strings(@Nullable Object value) {
+        return (value instanceof List<?> list ? list.stream() : Stream.ofNullable(value))
+                .filter(String.class::isInstance)
+                .map(String.class::cast)
+                .toList();
+    }
+
+    /** The strings of an array, or the words of a string. */
+    static List<String> words(@Nullable Object value) {
+        return value instanceof String text
+                ? Stream.of(text.split(" ")).filter(each -> !each.isEmpty()).toList()
+                : strings(value);
+    }
+
+    static List<?> array(@Nullable Object value) {
+        return value instanceof List<?> list ? list : List.of();
+    }
+
+    static @Nullable Object field(@Nullable Object object, String name) {
+        return object instanceof Map<?, ?> map ? map.get(name) : null;
+    }
+
+    /** For a message. Anybody can write a token, so the length is limited. */
+    static String quoted(Object value) {
+        String text = value.toString();
+        return "'" + (text.length() > QUOTED_LENGTH_MAX ? text.substring(0, QUOTED_LENGTH_MAX) + "..." : text) + "'";
+    }
+}

@@ -1,0 +1,92 @@
+package io.leveret.node.broker.auth.oauth;
+
+import com.nimbusds.jose.util.JSONObjectUtils;
+import io.leveret.node.broker.auth.AuthBackend;
+import io.leveret.node.broker.auth.BackendUnavailableException;
+import io.leveret.node.broker.auth.httpclient.WebAddress;
+import io.leveret.node.broker.auth.httpclient.WebClient;
+import io.leveret.node.tls.TlsProtocols;
+import java.text.ParseException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Fetches a provider's JWKS, whose URL may come from OpenID Connect discovery. It blocks. One thread at a time. */
+final class JwksFetcher {
+    static final int BODY_BYTES_MAX = 1 << 20;
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
+
+    private final ResourceServer.Provider provider;
+    private final WebClient client;
+    /** The URL that has worked last time. After a failure it is discovered again, because it may have moved. */
+    private @Nullable WebAddress discovered;
+
+    JwksFetcher(ResourceServer.Provider provider) {
+        this.provider = provider;
+        this.client = new WebClient(
+                AuthBackend.OAUTH2,
+                provider.tls().forRequests(TlsProtocols.VERSIONS),
+                CONNECT_TIMEOUT,
+                READ_TIMEOUT,
+                BODY_BYTES_MAX);
+    }
+
+    /** The public signing keys by their ids. */
+    Map<String, SigningKey> fetch() {
+        WebAddress known = provider.jwks() == null ? discovered : provider.jwks();
+        discovered = null;
+        WebAddress address = known == null ? discover() : known;
+        if (!(field(address, "keys") instanceof List<?> published)) {
+            throw unavailable(address + " did not return a JWKS");
+        }
+        discovered = address;
+        Map<String, SigningKey> keys = new HashMap<>();
+        for (Object each : published) {
+            if (each instanceof Map<?, ?> jwk && jwk.get("kid") instanceof String id && !"enc".equals(jwk.get("use"))) {
+                try {
+                    SigningKey key = SigningKey.ofJwk(jwk);
+                    // Whoever can read a published secret can sign with it.
+                    if (!key.isSymmetric()) {
+                        keys.put(id, key);
+                    }
+                } catch (IllegalArgumentException unsupported) {
+                    // The other keys still count.
+                }
+            }
+        }
+        return keys;
+    }
+
+    private WebAddress discover() {
+        String issuer = Objects.requireNonNull(provider.issuer()).replaceFirst("/$", "");
+        WebAddress address = WebAddress.parse(issuer + "/.well-known/openid-configuration");
+        if (!(field(address, "jwks_uri") instanceof String jwks)) {
+            throw unavailable(address + " did not return a discovery document with a jwks_uri");
+        }
+        try {
+            return WebAddress.parseHttps(jwks);
+        } catch (IllegalArgumentException e) {
+            throw unavailable("the jwks_uri from " + address + " is an " + e.getMessage());
+        }
+    }
+
+    private @Nullable Object field(WebAddress address, String name) {
+        WebClient.Response response = client.get(address);
+        if (response.status() != 200) {
+            throw unavailable("HTTP " + response.status() + " from " + address);
+        }
+        try {
+            return Claims.field(JSONObjectUtils.parse(response.body()), name);
+        } catch (ParseException notJson) {
+            return null;
+        }
+    }
+
+    private static BackendUnavailableException unavailable(String reason) {
+        return new BackendUnavailableException(AuthBackend.OAUTH2, reason);
+    }
+}

@@ -1,0 +1,93 @@
+package io.leveret.node.broker.auth.oauth;
+
+import io.leveret.node.broker.auth.Scope;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Turns a token's scopes into tags and the state of {@link TokenAuthorizer}, and notes each that it drops. Pure. */
+final class ScopeMapper {
+    private static final String TAG = "tag:";
+    /** RabbitMQ takes no name with a dot or a star, and no brace without its partner. */
+    private static final Pattern VARIABLE = Pattern.compile("\\{(?:([^{}.*]+)})?");
+
+    private final Map<String, Object> claims;
+    private final Consumer<String> notes;
+    private final Set<String> tags = new LinkedHashSet<>();
+    private final Set<String> state = new LinkedHashSet<>();
+
+    ScopeMapper(Map<String, Object> claims, ResourceServer server, Consumer<String> notes) {
+        this.claims = claims;
+        this.notes = notes;
+        String prefix = server.scopePrefix();
+        Set<String> scopes = ScopeExtractor.of(claims, server, notes);
+        if (scopes.isEmpty()) {
+            notes.accept("the token has no scopes. If another claim has them, name it in additional_scopes_key");
+        }
+        Map<String, List<String>> aliases = server.aliases();
+        for (String each : scopes) {
+            boolean hasPrefix = each.startsWith(prefix);
+            if (hasPrefix && add(each.substring(prefix.length()))) {
+                notes.accept("used the scope " + Claims.quoted(each));
+            } else if (aliases == null || !aliases.containsKey(each)) {
+                notes.accept("dropped the scope " + Claims.quoted(each) + ": "
+                        + (hasPrefix
+                                ? "expected tag:TAG, or configure, write or read:VHOST/NAME[/KEY] with percent-encoding"
+                                : "it lacks the prefix '" + prefix + "'"));
+            }
+        }
+        if (!state.isEmpty() && state.stream().noneMatch(each -> each.indexOf('/') != each.lastIndexOf('/'))) {
+            notes.accept("no scope has a third part, so all routing keys of topic exchanges are refused");
+        }
+    }
+
+    private boolean add(String text) {
+        if (text.startsWith(TAG) && text.length() > TAG.length()) {
+            tags.add(text.substring(TAG.length()));
+            return true;
+        }
+        Scope scope = Scope.parse(text);
+        if (scope == null) {
+            return false;
+        } else if (scope.key() == null || !text.contains("{")) {
+            state.add(text);
+        } else {
+            // Variables count only in the check of a routing key. Other checks take the braces literally.
+            state.add(text.substring(0, text.lastIndexOf('/')));
+            addForTopics(text);
+        }
+        return true;
+    }
+
+    private void addForTopics(String text) {
+        StringBuilder expanded = new StringBuilder(TokenAuthorizer.FOR_TOPICS);
+        Matcher variable = VARIABLE.matcher(text);
+        while (variable.find()) {
+            String name = variable.group(1);
+            String value = variable.group().equals(TokenAuthorizer.VHOST) ? TokenAuthorizer.VHOST : null;
+            // RabbitMQ has made lists of these two.
+            if (value == null && name != null && !name.equals("aud") && !name.equals("scope")) {
+                value = claims.get(name) instanceof String claim ? TokenAuthorizer.literal(claim) : null;
+            }
+            if (value == null) {
+                notes.accept("the scope " + Claims.quoted(text) + " allows no routing key: "
+                        + Claims.quoted(variable.group()) + " is not a claim whose value is a text without /, % and +");
+                return;
+            }
+            variable.appendReplacement(expanded, Matcher.quoteReplacement(value));
+        }
+        state.add(variable.appendTail(expanded).toString());
+    }
+
+    List<String> tags() {
+        return List.copyOf(tags);
+    }
+
+    List<String> state() {
+        return List.copyOf(state);
+    }
+}

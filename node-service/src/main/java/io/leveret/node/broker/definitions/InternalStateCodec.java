@@ -1,0 +1,295 @@
+package io.leveret.node.broker.definitions;
+
+import io.leveret.model.ShortString;
+import io.leveret.model.UserName;
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.Creator;
+import io.leveret.model.definition.ParameterDefinition;
+import io.leveret.node.broker.definitions.DefinitionChange.DeleteGlobalParameter;
+import io.leveret.node.broker.definitions.DefinitionChange.DeleteParameter;
+import io.leveret.node.broker.definitions.DefinitionChange.PutGlobalParameter;
+import io.leveret.node.broker.definitions.DefinitionChange.PutParameter;
+import io.leveret.node.broker.definitions.DefinitionChange.SetFeatureFlag;
+import io.leveret.node.broker.definitions.DefinitionChange.SetMigration;
+import io.leveret.node.broker.definitions.DefinitionChange.SetRelease;
+import io.leveret.node.broker.definitions.DefinitionChange.SetVhostSettings;
+import io.leveret.node.broker.definitions.InternalState.Release;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts between {@link InternalState} and its stored form: parameters with {@link ReservedNames}. Every release can
+ * apply and store those, which feature flags need, because no flag can guard their own form. Reading never fails, since
+ * older releases let users store any value under these names.
+ */
+final class InternalStateCodec {
+    private static final String TRACING = "tracing";
+    private static final String QUEUE_TYPE = "default-queue-type";
+    private static final String FEDERATION_NAME = "federation-name";
+    private static final String VERSION = "version";
+    private static final String BOOT = "boot";
+    private static final String FEATURES = "features";
+    private static final String ZONE = "zone";
+    private static final String SOURCE = "source";
+    private static final String BROKERS = "brokers";
+    private static final String IS_BACK = "back";
+    private static final String DRAINING = "draining";
+    private static final String STARTED_AT = "started-at";
+    private static final String HELD = "held";
+    private static final String AUTHOR = "author";
+    private static final String AUTHOR_BACKEND = "author_backend";
+    private static final String AUTHOR_TAGS = "author_tags";
+    private static final String HISTORY = "history";
+
+    private InternalStateCodec() {}
+
+    /** The change that a stored parameter stands for. */
+    static DefinitionChange put(ParameterDefinition stored) {
+        if (ReservedNames.has(stored.component(), stored.name())
+                && stored.name().equals(ReservedNames.REPLICATION)) {
+            return new DefinitionChange.SetReplication(stored.vhost(), replication(table(stored.value())));
+        }
+        return ReservedNames.has(stored.component(), stored.name())
+                ? new SetVhostSettings(stored.vhost(), settings(table(stored.value())))
+                : new PutParameter(stored);
+    }
+
+    static DefinitionChange delete(VhostName vhost, String component, String name) {
+        return ReservedNames.has(component, name)
+                ? new SetVhostSettings(vhost, null)
+                : new DeleteParameter(vhost, component, name);
+    }
+
+    /** The change that a stored global parameter stands for. @param value null for its deletion */
+    static DefinitionChange global(String name, @Nullable Object value) {
+        if (name.startsWith(ReservedNames.FLAG_PREFIX)) {
+            return new SetFeatureFlag(name.substring(ReservedNames.FLAG_PREFIX.length()), value != null);
+        } else if (name.startsWith(ReservedNames.RELEASE_PREFIX)) {
+            String node = name.substring(ReservedNames.RELEASE_PREFIX.length());
+            return new SetRelease(node, value == null ? null : release(table(value)));
+        } else if (name.equals(ReservedNames.MIGRATION)) {
+            return new SetMigration(value instanceof Map<?, ?> table ? migration(table) : null);
+        }
+        return value == null ? new DeleteGlobalParameter(name) : new PutGlobalParameter(name, value);
+    }
+
+    /** A global parameter as it is stored. @param value null for its deletion */
+    record StoredGlobal(String name, @Nullable Object value) {}
+
+    static StoredGlobal stored(SetFeatureFlag change) {
+        return new StoredGlobal(ReservedNames.FLAG_PREFIX + change.flag(), change.isOn() ? Boolean.TRUE : null);
+    }
+
+    static StoredGlobal stored(SetRelease change) {
+        Release release = change.release();
+        String name = ReservedNames.RELEASE_PREFIX + change.node();
+        if (release == null) {
+            return new StoredGlobal(name, null);
+        }
+        Map<String, Object> value =
+                new HashMap<>(Map.of(VERSION, release.version(), BOOT, release.boot(), FEATURES, release.features()));
+        String zone = release.zone();
+        if (zone != null) {
+            value.put(ZONE, zone);
+        }
+        return new StoredGlobal(name, value);
+    }
+
+    static StoredGlobal stored(SetMigration change) {
+        Migration migration = change.migration();
+        if (migration == null) {
+            return new StoredGlobal(ReservedNames.MIGRATION, null);
+        }
+        Map<String, Object> value = new HashMap<>(Map.of(
+                SOURCE, migration.source(),
+                BROKERS, migration.brokers(),
+                IS_BACK, migration.isBack(),
+                DRAINING, migration.draining(),
+                STARTED_AT, migration.startedAtMillis(),
+                HELD, migration.held()));
+        Creator author = migration.author();
+        if (author != null) {
+            value.put(AUTHOR, author.name().value());
+            Creator.Grant grant = author.grant();
+            if (grant != null) {
+                value.put(AUTHOR_BACKEND, grant.backend());
+                value.put(AUTHOR_TAGS, grant.tags());
+            }
+        }
+        return new StoredGlobal(ReservedNames.MIGRATION, value);
+    }
+
+    static ParameterDefinition stored(VhostName vhost, VhostSettings settings) {
+        String type = settings.defaultQueueType();
+        Map<String, Object> value = new HashMap<>(Map.of(TRACING, settings.isTraced()));
+        if (type != null) {
+            value.put(QUEUE_TYPE, type);
+        }
+        if (settings.federationName() != null) {
+            value.put(FEDERATION_NAME, settings.federationName());
+        }
+        return new ParameterDefinition(vhost, ReservedNames.SETTINGS_COMPONENT, ReservedNames.SETTINGS, value, null);
+    }
+
+    static ParameterDefinition stored(VhostName vhost, VhostReplicationState replication) {
+        VhostReplicationState.ReplicationProgress copied = replication.copied();
+        Map<String, Object> value = new HashMap<>(Map.of(
+                "revision",
+                replication.revision(),
+                "role",
+                replication.role().name(),
+                "pair",
+                replication.pair().id(),
+                "term",
+                replication.pair().term(),
+                SOURCE,
+                replication.source(),
+                "epoch-base",
+                replication.epochBase(),
+                "users",
+                replication.users()));
+        value.put("copied-until", copied.untilMillis());
+        value.put("active-base", copied.activeBase());
+        value.put("active-index", copied.activeIndex());
+        value.put("active-revision", copied.activeRevision());
+        ReplicationLineage history = replication.history();
+        if (!history.equals(ReplicationLineage.NONE)) {
+            value.put(
+                    HISTORY,
+                    Map.of(
+                            "follower",
+                            history.follower(),
+                            "mark",
+                            history.mark(),
+                            "checked-index",
+                            history.checkedIndex(),
+                            "promoted",
+                            history.isPromoted(),
+                            "marks",
+                            history.marks()));
+        }
+        return new ParameterDefinition(vhost, ReservedNames.SETTINGS_COMPONENT, ReservedNames.REPLICATION, value, null);
+    }
+
+    private static VhostReplicationState replication(Map<?, ?> value) {
+        return new VhostReplicationState(
+                number(value, "revision"),
+                Stream.of(VhostReplicationState.Role.values())
+                        .filter(each -> each.name().equals(value.get("role")))
+                        .findFirst()
+                        .orElse(VhostReplicationState.Role.ACTIVE),
+                new VhostReplicationState.Pair(value.get("pair") instanceof String id ? id : "", number(value, "term")),
+                texts(value, SOURCE),
+                number(value, "epoch-base"),
+                new VhostReplicationState.ReplicationProgress(
+                        number(value, "copied-until"),
+                        number(value, "active-base"),
+                        number(value, "active-index"),
+                        number(value, "active-revision")),
+                texts(value, "users"),
+                history(table(value.get(HISTORY))));
+    }
+
+    private static ReplicationLineage history(Map<?, ?> value) {
+        Map<?, ?> stored = table(value.get("marks"));
+        Map<String, Long> marks = new HashMap<>();
+        stored.keySet().stream().map(String::valueOf).forEach(name -> marks.put(name, number(stored, name)));
+        return new ReplicationLineage(
+                value.get("follower") instanceof String name ? name : "",
+                number(value, "mark"),
+                number(value, "checked-index"),
+                Boolean.TRUE.equals(value.get("promoted")),
+                Map.copyOf(marks));
+    }
+
+    private static long number(Map<?, ?> value, String member) {
+        return value.get(member) instanceof Number number ? number.longValue() : 0;
+    }
+
+    /** The global parameters of an image as they are stored, by name. */
+    static Collection<StoredGlobal> storedGlobals(DefinitionsImage image) {
+        InternalState state = image.internal();
+        List<StoredGlobal> all = new ArrayList<>();
+        image.globalParameters().forEach((name, value) -> all.add(new StoredGlobal(name, value)));
+        state.featureFlags().forEach(flag -> all.add(stored(new SetFeatureFlag(flag, true))));
+        state.releases().forEach((node, release) -> all.add(stored(new SetRelease(node, release))));
+        if (state.migration() != null) {
+            all.add(stored(new SetMigration(state.migration())));
+        }
+        all.sort(Comparator.comparing(StoredGlobal::name));
+        return all;
+    }
+
+    /** The parameters of all vhosts as they are stored, by vhost, component and name. */
+    static Collection<ParameterDefinition> storedParameters(DefinitionsImage image) {
+        List<ParameterDefinition> all = new ArrayList<>();
+        image.vhosts().keySet().forEach(vhost -> all.addAll(image.parameters(vhost)));
+        image.internal().vhostSettings().forEach((vhost, settings) -> all.add(stored(vhost, settings)));
+        image.internal().replications().forEach((vhost, replication) -> all.add(stored(vhost, replication)));
+        all.sort(Comparator.comparing(ParameterDefinition::vhost)
+                .thenComparing(ParameterDefinition::component)
+                .thenComparing(ParameterDefinition::name));
+        return all;
+    }
+
+    private static VhostSettings settings(Map<?, ?> value) {
+        return new VhostSettings(
+                Boolean.TRUE.equals(value.get(TRACING)),
+                value.get(QUEUE_TYPE) instanceof String type ? type : null,
+                value.get(FEDERATION_NAME) instanceof String name ? name : null);
+    }
+
+    private static Release release(Map<?, ?> value) {
+        return new Release(
+                String.valueOf(value.get(VERSION)),
+                value.get(BOOT) instanceof Number boot ? boot.longValue() : -1,
+                texts(value, FEATURES),
+                value.get(ZONE) instanceof String zone ? zone : null);
+    }
+
+    private static Migration migration(Map<?, ?> value) {
+        List<Map<String, Object>> held = new ArrayList<>();
+        for (Object each : list(value, HELD)) {
+            Map<String, Object> parameter = new LinkedHashMap<>();
+            table(each).forEach((key, member) -> parameter.put(String.valueOf(key), member));
+            held.add(Collections.unmodifiableMap(parameter));
+        }
+        return new Migration(
+                String.valueOf(value.get(SOURCE)),
+                texts(value, BROKERS),
+                Boolean.TRUE.equals(value.get(IS_BACK)),
+                texts(value, DRAINING),
+                number(value, STARTED_AT),
+                List.copyOf(held),
+                value.get(AUTHOR) instanceof String name && !name.isEmpty() && ShortString.fits(name)
+                        ? new Creator(new UserName(name), grant(value))
+                        : null);
+    }
+
+    /** A migration takes only a tag, so there are no scopes. */
+    private static Creator.@Nullable Grant grant(Map<?, ?> migration) {
+        return migration.get(AUTHOR_BACKEND) instanceof String backend
+                ? new Creator.Grant(backend, texts(migration, AUTHOR_TAGS), List.of())
+                : null;
+    }
+
+    private static Map<?, ?> table(@Nullable Object value) {
+        return value instanceof Map<?, ?> table ? table : Map.of();
+    }
+
+    private static List<?> list(Map<?, ?> value, String member) {
+        return value.get(member) instanceof List<?> list ? list : List.of();
+    }
+
+    private static List<String> texts(Map<?, ?> value, String member) {
+        return list(value, member).stream().map(String::valueOf).toList();
+    }
+}

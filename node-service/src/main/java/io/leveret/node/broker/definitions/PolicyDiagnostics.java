@@ -1,0 +1,52 @@
+package io.leveret.node.broker.definitions;
+
+import io.leveret.model.definition.BoundedPattern;
+import io.leveret.model.definition.PolicyDefinition;
+import io.leveret.model.definition.PolicyValidation;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds out why a stored policy does not do what it says. It stays stored, and other policies are not affected. Pure. */
+public final class PolicyDiagnostics {
+    private PolicyDiagnostics() {}
+
+    /** A sentence for the operator; null when nothing is wrong. For a pattern with look-around, it reads all names. */
+    public static @Nullable String of(PolicyDefinition policy, DefinitionsImage image) {
+        BoundedPattern pattern;
+        try {
+            pattern = usablePattern(policy);
+        } catch (IllegalArgumentException e) {
+            return "it matches nothing: " + e.getMessage();
+        }
+        if (!pattern.mayBeUndecided()) {
+            return null;
+        }
+        boolean isForQueues =
+                policy.applyTo().coversClassicQueues() || policy.applyTo().coversQuorumQueues();
+        Set<String> queues = isForQueues ? image.queues(policy.vhost()).keySet() : Set.of();
+        Set<String> exchanges = policy.applyTo().coversExchanges()
+                ? image.exchanges(policy.vhost()).keySet()
+                : Set.of();
+        return Stream.concat(queues.stream(), exchanges.stream())
+                .filter(name -> pattern.search(name).isEmpty())
+                .findFirst()
+                .map(PolicyDiagnostics::tooCostly)
+                .orElse(null);
+    }
+
+    /** @throws IllegalArgumentException with the reason, when this release cannot use the policy at all */
+    static BoundedPattern usablePattern(PolicyDefinition policy) {
+        try {
+            return BoundedPattern.compile(policy.pattern());
+        } catch (IllegalArgumentException e) {
+            String fault = PolicyValidation.checkPattern(policy.pattern()).orElse("the pattern is invalid");
+            throw new IllegalArgumentException(fault.replaceAll("\\s+", " "), e);
+        }
+    }
+
+    static String tooCostly(String name) {
+        return "its pattern cannot be evaluated for the name '" + name
+                + "', and counts as not matching. Simplify the pattern";
+    }
+}

@@ -1,0 +1,49 @@
+package io.leveret.node.broker.event;
+
+import io.leveret.node.broker.message.FieldTableCodec;
+import java.util.Date;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Arguments and client properties as the events of RabbitMQ have them: a list of texts such as {@code
+ * {<<"x-max-length">>,long,5}}, each with name, type and value. Programs that read them exist, so they stay like that.
+ * Pure.
+ */
+public final class EventArgumentFormatter {
+    private EventArgumentFormatter() {}
+
+    /** One text for each entry of the table. */
+    public static List<String> of(Map<String, ? extends @Nullable Object> table) {
+        return table.entrySet().stream()
+                .map(each -> "{" + quoted(each.getKey()) + "," + typed(each.getValue()) + "}")
+                .toList();
+    }
+
+    private static String typed(@Nullable Object value) {
+        return FieldTableCodec.typeName(value) + "," + text(value);
+    }
+
+    private static String text(@Nullable Object value) {
+        if (value instanceof String string) {
+            return quoted(string);
+        } else if (value instanceof Map<?, ?> map) {
+            return map.entrySet().stream()
+                    .map(each -> "{" + quoted(String.valueOf(each.getKey())) + "," + typed(each.getValue()) + "}")
+                    .collect(Collectors.joining(",", "[", "]"));
+        } else if (value instanceof List<?> list) {
+            return list.stream().map(each -> "{" + typed(each) + "}").collect(Collectors.joining(",", "[", "]"));
+        } else if (value instanceof Date date) {
+            return String.valueOf(date.getTime() / 1000);
+        } else if (value instanceof byte[] bytes) {
+            return "<<" + bytes.length + " bytes>>";
+        }
+        return value == null ? "undefined" : value.toString();
+    }
+
+    private static String quoted(String text) {
+        return "<<\"" + text.replace("\\", "\\\\").replace("\"", "\\\"") + "\">>";
+    }
+}

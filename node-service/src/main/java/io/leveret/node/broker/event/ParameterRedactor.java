@@ -1,0 +1,37 @@
+package io.leveret.node.broker.event;
+
+import io.leveret.model.UriPasswords;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Removes passwords from the values of parameters: those in URIs, as shovels and upstreams have them, and fields that are
+ * named so. Pure.
+ */
+public final class ParameterRedactor {
+    private static final String HIDDEN = "(hidden)";
+
+    private ParameterRedactor() {}
+
+    /** The same JSON value without passwords. */
+    public static @Nullable Object hiddenIn(@Nullable Object value) {
+        if (value instanceof String text) {
+            return UriPasswords.hiddenIn(text, HIDDEN);
+        } else if (value instanceof List<?> list) {
+            return list.stream()
+                    .<@Nullable Object>map(ParameterRedactor::hiddenIn)
+                    .toList();
+        } else if (value instanceof Map<?, ?> map) {
+            Map<String, @Nullable Object> shown = new LinkedHashMap<>();
+            map.forEach((key, inside) -> {
+                String name = String.valueOf(key);
+                boolean isSecret = name.contains("password") && inside instanceof String;
+                shown.put(name, isSecret ? HIDDEN : hiddenIn(inside));
+            });
+            return shown;
+        }
+        return value;
+    }
+}

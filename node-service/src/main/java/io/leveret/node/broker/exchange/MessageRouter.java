@@ -1,0 +1,59 @@
+package io.leveret.node.broker.exchange;
+
+import io.leveret.model.ShortString;
+import io.leveret.model.definition.QueueKind;
+import java.util.Collection;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Routes a message through any number of exchanges. Pure. The default exchange is not an {@link Exchange}: every
+ * routing key is the name of a queue there, whether or not there is such a queue.
+ */
+public final class MessageRouter {
+    private MessageRouter() {}
+
+    /**
+     * The result of one routing.
+     *
+     * @param queues names, each once, in the order in which they were found
+     */
+    public record Result(Set<String> queues, RouteDependency basis) {}
+
+    /**
+     * Finds the destinations of a message.
+     *
+     * @param start the exchange to which the message was published
+     * @param exchanges finds other exchanges by name; null if there is none, and then the message is not routed there
+     */
+    public static Result route(Exchange start, RoutingInput keys, Function<String, @Nullable Exchange> exchanges) {
+        Matches matches = new Matches();
+        matches.addExchange(start.definition().name().value());
+        RouteDependency basis = RouteDependency.NOTHING;
+        for (String name = matches.exchanges().poll();
+                name != null;
+                name = matches.exchanges().poll()) {
+            if (name.isEmpty()) {
+                basis = basis.and(RouteDependency.KEYS);
+                toDefault(keys.routingKeys(), matches);
+                continue;
+            }
+            Exchange exchange = name.equals(start.definition().name().value()) ? start : exchanges.apply(name);
+            if (exchange != null) {
+                basis = basis.and(exchange.basis());
+                exchange.match(keys, matches);
+            }
+        }
+        return new Result(matches.queues(), basis);
+    }
+
+    private static void toDefault(Collection<String> routingKeys, Matches matches) {
+        routingKeys.stream().filter(MessageRouter::isAddressable).forEach(matches.queues()::add);
+    }
+
+    /** Whether the default exchange would reach a queue by this routing key. Internal queues are not bound to it. */
+    public static boolean isAddressable(String routingKey) {
+        return ShortString.fits(routingKey) && !QueueKind.of(routingKey).isInternal();
+    }
+}

@@ -1,0 +1,99 @@
+package io.leveret.node.broker.move;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
+import io.leveret.model.control.MoveRequest;
+import io.leveret.model.view.MoveView;
+import io.leveret.node.broker.definitions.Definitions;
+import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.vhost.BrokerException;
+import io.leveret.node.broker.vhost.VirtualHost;
+import io.leveret.node.broker.vhost.VirtualHosts;
+import io.leveret.node.runtime.MessagePool;
+import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.SerialExecutor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The moves that this node runs, and the last ones that have ended. They are only in memory. Any thread but an event
+ * loop. Bound: {@link #RUNNING_MAX} and {@link #KNOWN_MAX}.
+ */
+public final class MessageMoveManager {
+    private static final int RUNNING_MAX = 8;
+    private static final int KNOWN_MAX = 100;
+
+    private final NodeName node;
+    private final Definitions definitions;
+    private final NodeClock clock;
+    private final VirtualHosts vhosts;
+    private final MessagePool pool;
+    private final List<MessageMove> moves = new ArrayList<>();
+
+    public MessageMoveManager(
+            NodeName node, Definitions definitions, NodeClock clock, VirtualHosts vhosts, MessagePool pool) {
+        this.pool = pool;
+        this.node = node;
+        this.definitions = definitions;
+        this.clock = clock;
+        this.vhosts = vhosts;
+    }
+
+    /**
+     * Starts a move. The caller has checked the request and the user's permissions.
+     *
+     * @param ready how many messages are ready in the source
+     * @param loop best that of the source's leader, because each message is asked for singly
+     * @param refusal asked before each round: why the author may not go on; null if the author may
+     * @throws BrokerException when this queue has a running move, or this node has too many
+     */
+    public synchronized MoveView start(
+            VirtualHost vhost,
+            QueueHandle source,
+            MoveRequest request,
+            long ready,
+            SerialExecutor loop,
+            Supplier<@Nullable String> refusal) {
+        List<MessageMove> running =
+                moves.stream().filter(each -> !each.view().hasEnded()).toList();
+        if (running.stream().anyMatch(each -> each.isFrom(source.name()))) {
+            throw refusal("messages of queue " + source.name() + " are already being moved");
+        }
+        if (running.size() == RUNNING_MAX) {
+            throw refusal("node " + node + " is at its limit of " + RUNNING_MAX + " concurrent moves");
+        }
+        if (moves.size() == KNOWN_MAX) {
+            moves.stream().filter(each -> each.view().hasEnded()).findFirst().ifPresent(moves::remove);
+        }
+        MessageMove move = new MessageMove(
+                source,
+                new DestinationResolver(vhost, source.name(), request, definitions, clock),
+                vhosts.confirms(loop, false),
+                pool.share(MessagePool.Use.JOBS),
+                new MoveCounters(vhost.generateName("move"), node.value(), request, clock.currentTimeMillis(), ready),
+                refusal);
+        moves.add(move);
+        move.start();
+        return move.view();
+    }
+
+    private static BrokerException refusal(String reason) {
+        return new BrokerException(
+                BrokerException.Kind.RESOURCE_LOCKED, reason + ". Wait for a move to finish, or cancel it");
+    }
+
+    /** The moves from a queue, the oldest first. */
+    public synchronized List<MoveView> from(QueueName queue) {
+        return moves.stream()
+                .filter(each -> each.isFrom(queue))
+                .map(MessageMove::view)
+                .toList();
+    }
+
+    /** Lets the running move from a queue end soon, if there is one. */
+    public synchronized void cancel(QueueName queue) {
+        moves.stream().filter(each -> each.isFrom(queue)).forEach(MessageMove::cancel);
+    }
+}

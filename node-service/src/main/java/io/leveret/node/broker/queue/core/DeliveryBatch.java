@@ -1,0 +1,81 @@
+package io.leveret.node.broker.queue.core;
+
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.queue.Subscriber;
+import io.leveret.node.runtime.SerialExecutor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Deliveries in flight to a subscriber on another executor. The queue fills the batch and hands it over. The
+ * subscriber's executor delivers the messages and reports back, so that the queue may send more.
+ */
+final class DeliveryBatch implements Runnable {
+    private final Subscriber subscriber;
+    private final SerialExecutor queueExecutor;
+    private final Consumer<DeliveryBatch> delivered;
+    private final List<Message> messages = new ArrayList<>();
+    private final LongList numbers = new LongList();
+    /** The epoch and index of each message, beginning with the first one for which {@link #identify} was called. */
+    private @Nullable LongList ids;
+
+    private long bytes;
+    /** The part of the bytes that has a reservation in {@link DeliveryMemory}. */
+    long reservedBytes;
+
+    /**
+     * Creates an empty batch.
+     *
+     * @param delivered called on the queue's executor when the subscriber has the batch
+     */
+    DeliveryBatch(Subscriber subscriber, SerialExecutor queueExecutor, Consumer<DeliveryBatch> delivered) {
+        this.subscriber = subscriber;
+        this.queueExecutor = queueExecutor;
+        this.delivered = delivered;
+    }
+
+    void add(long number, Message message, boolean isRedelivered) {
+        numbers.add(isRedelivered ? -number : number);
+        messages.add(message);
+        bytes += message.memoryBytes();
+    }
+
+    /**
+     * Sets the id of the message that is added next. After the first call, it must be called for every message of the
+     * batch.
+     */
+    void identify(long epoch, long index) {
+        LongList known = ids;
+        if (known == null) {
+            known = new LongList();
+            ids = known;
+        }
+        known.add(epoch);
+        known.add(index);
+    }
+
+    int count() {
+        return messages.size();
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    /** Delivers the batch. Called on the subscriber's executor. */
+    @Override
+    public void run() {
+        for (int i = 0; i < messages.size(); i++) {
+            long number = numbers.get(i);
+            // If only the last messages of the batch have ids, the ids belong to these.
+            int at = ids == null ? -1 : 2 * i - (2 * messages.size() - ids.size());
+            if (ids != null && at >= 0) {
+                subscriber.identified(Math.abs(number), ids.get(at), ids.get(at + 1));
+            }
+            subscriber.deliver(Math.abs(number), messages.get(i), number < 0);
+        }
+        subscriber.executor().handOver(queueExecutor, () -> delivered.accept(this));
+    }
+}

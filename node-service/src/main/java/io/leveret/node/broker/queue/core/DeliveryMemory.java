@@ -1,0 +1,235 @@
+package io.leveret.node.broker.queue.core;
+
+import io.leveret.node.runtime.HeapBudget;
+import io.leveret.node.runtime.MessagePool;
+import io.leveret.node.runtime.MessagePool.Use;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Divides the {@link Use#DELIVERIES} part of the {@link MessagePool} into four equal quotas.
+ *
+ * <ul>
+ *   <li>Three <em>lanes</em> hold the reservations for small, medium and large messages, from before they are read until
+ *       their subscribers have them. Each lane grants in FIFO order while it is below its quota, so every size passes, and no
+ *       message waits behind those of another lane.
+ *   <li>The <em>send backlog</em> is what client sockets have not accepted yet. While it is full, only the small lane grants,
+ *       and connections move their backlogs to disk.
+ * </ul>
+ *
+ * <p>Thread-safe. Callbacks run on any thread while this object is locked, so they must not block. Bound: the quotas, and one
+ * message for each lane.
+ */
+public final class DeliveryMemory {
+    /** The largest message of the small lane. */
+    static final int MAX_SMALL_BYTES = MessagePool.SMALL_BYTES;
+
+    private static final int MAX_MEDIUM_BYTES = 1 << 20;
+    private static final int QUOTAS = 4;
+    /** A larger quota would not make deliveries faster. */
+    private static final long MAX_QUOTA_BYTES = 32L << 20;
+
+    private final MessagePool pool;
+    private final MessagePool.Share share;
+    private final Lane small = new Lane();
+    private final Lane medium = new Lane();
+    private final Lane large = new Lane();
+    private final List<Runnable> backlogWaiters = new ArrayList<>();
+
+    private long backlogBytes;
+    private volatile boolean isBacklogFull;
+
+    private static final class Lane {
+        private final Set<Reservation> waiters = new LinkedHashSet<>();
+        private volatile boolean hasWaiters;
+        private long bytes;
+    }
+
+    public DeliveryMemory(MessagePool pool) {
+        this.pool = pool;
+        this.share = pool.share(Use.DELIVERIES);
+    }
+
+    /** Creates an instance with a pool of its own. */
+    public static DeliveryMemory standalone() {
+        return new DeliveryMemory(new MessagePool(HeapBudget.MESSAGES::bytes));
+    }
+
+    public MessagePool pool() {
+        return pool;
+    }
+
+    /**
+     * Requests memory for one message.
+     *
+     * @param onGranted runs when the memory is reserved, unless {@link Reservation#hadToWait} is false
+     */
+    public synchronized Reservation reserve(long bytes, Runnable onGranted) {
+        Reservation reservation = new Reservation(laneOf(bytes), bytes, onGranted);
+        Lane lane = reservation.lane;
+        if (!lane.hasWaiters && mayGrant(lane)) {
+            reservation.setBytes(bytes);
+        } else {
+            reservation.hadToWait = true;
+            lane.waiters.add(reservation);
+            lane.hasWaiters = true;
+        }
+        return reservation;
+    }
+
+    /** Reserves memory for a message that nobody needs yet. Returns null unless its lane has memory to spare. */
+    synchronized @Nullable Reservation tryReserve(long bytes) {
+        Lane lane = laneOf(bytes);
+        return !lane.hasWaiters && mayGrant(lane) && bytes <= spareBytes(lane) ? reserve(bytes, () -> {}) : null;
+    }
+
+    /** Records a change of the send backlog. These bytes are in memory already, so they are never refused. */
+    public synchronized void addBacklog(long delta) {
+        backlogBytes += delta;
+        account(delta);
+    }
+
+    /** Whether the send backlog has reached its quota. Takes no lock. */
+    public boolean isBacklogFull() {
+        return isBacklogFull;
+    }
+
+    /** Whether a connection that has so much of the send backlog keeps memory from others. */
+    public synchronized boolean isBacklogContended(long ownBytes) {
+        return (isBacklogFull && backlogBytes > ownBytes) || isBacklogBlocking();
+    }
+
+    /** Whether deliveries or links wait because the send backlog is full. */
+    public synchronized boolean isBacklogBlocking() {
+        return isBacklogFull && (medium.hasWaiters || large.hasWaiters || !backlogWaiters.isEmpty());
+    }
+
+    /** Runs the task as soon as the send backlog is below its quota. */
+    public synchronized void whenBacklogHasCapacity(Runnable task) {
+        if (isBacklogFull) {
+            backlogWaiters.add(task);
+        } else {
+            task.run();
+        }
+    }
+
+    private Lane laneOf(long bytes) {
+        if (bytes <= MAX_SMALL_BYTES) {
+            return small;
+        }
+        return bytes <= MAX_MEDIUM_BYTES ? medium : large;
+    }
+
+    private long quota() {
+        return Math.max(1, Math.min(MAX_QUOTA_BYTES, pool.limit(Use.DELIVERIES) / QUOTAS));
+    }
+
+    private boolean mayGrant(Lane lane) {
+        return lane.bytes < quota() && (lane == small || !isBacklogFull);
+    }
+
+    /** Long read-ahead may fill half of a lane. The other half still allows short batches. */
+    private long spareBytes(Lane lane) {
+        long quota = quota();
+        return Math.max(0, Math.max(quota / 2 - lane.bytes, Math.min(MAX_SMALL_BYTES, quota - lane.bytes)));
+    }
+
+    private void account(long delta) {
+        if (delta >= 0) {
+            share.take(delta);
+        } else {
+            share.release(-delta);
+        }
+        boolean wasFull = isBacklogFull;
+        isBacklogFull = backlogBytes >= quota();
+        // The quota may have grown, so even a positive delta can end the wait.
+        if (delta < 0 || (wasFull && !isBacklogFull)) {
+            if (!isBacklogFull && !backlogWaiters.isEmpty()) {
+                List<Runnable> tasks = List.copyOf(backlogWaiters);
+                backlogWaiters.clear();
+                tasks.forEach(Runnable::run);
+            }
+            grantWaiters(small);
+            grantWaiters(medium);
+            grantWaiters(large);
+        }
+    }
+
+    private void grantWaiters(Lane lane) {
+        while (lane.hasWaiters && mayGrant(lane)) {
+            Reservation first = lane.waiters.iterator().next();
+            first.stopWaiting();
+            first.setBytes(first.requestedBytes);
+            first.onGranted.run();
+        }
+    }
+
+    /** Memory in one lane, or a place in its queue. */
+    public final class Reservation {
+        private final Lane lane;
+        private final long requestedBytes;
+        private final Runnable onGranted;
+        private boolean hadToWait;
+        private volatile long bytes;
+
+        private Reservation(Lane lane, long requestedBytes, Runnable onGranted) {
+            this.lane = lane;
+            this.requestedBytes = requestedBytes;
+            this.onGranted = onGranted;
+        }
+
+        /** Whether {@link #reserve} queued the request. Only for the thread that made it. */
+        public boolean hadToWait() {
+            return hadToWait;
+        }
+
+        long bytes() {
+            return bytes;
+        }
+
+        /** Whether others wait for this lane. Takes no lock. */
+        boolean isContended() {
+            return lane.hasWaiters;
+        }
+
+        /** Whether a message of this size may use the request, in place of the message for which it was made. */
+        boolean covers(long messageBytes) {
+            return laneOf(messageBytes) == lane && messageBytes <= Math.max(MAX_SMALL_BYTES, 2 * requestedBytes);
+        }
+
+        /** Grows towards the given size, as far as the lane has memory to spare. */
+        void tryGrow(long maxBytes) {
+            synchronized (DeliveryMemory.this) {
+                setBytes(Math.max(bytes, Math.min(maxBytes, bytes + spareBytes(lane))));
+            }
+        }
+
+        /** Sets the reserved bytes unconditionally. */
+        void setBytes(long newBytes) {
+            synchronized (DeliveryMemory.this) {
+                long delta = newBytes - bytes;
+                if (delta != 0) {
+                    bytes = newBytes;
+                    lane.bytes += delta;
+                    account(delta);
+                }
+            }
+        }
+
+        /** Releases the memory, or withdraws the request. Idempotent. */
+        public void release() {
+            synchronized (DeliveryMemory.this) {
+                stopWaiting();
+                setBytes(0);
+            }
+        }
+
+        private void stopWaiting() {
+            lane.waiters.remove(this);
+            lane.hasWaiters = !lane.waiters.isEmpty();
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package io.leveret.node.broker.queue.core;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the consumer of the next delivery. Consumers of the highest priority take turns; those of lower priorities
+ * get what the higher ones cannot take. A consumer that can take nothing leaves the rotation until its state changes,
+ * so that each decision costs O(1) however many consumers wait.
+ *
+ * <pre>
+ * waiting ── activate (can take) ──► in rotation ── next (can take) ──► delivered to, then activate again
+ *    ▲                                    │
+ *    └──────── next (cannot take) ◄───────┘
+ * </pre>
+ */
+final class DeliveryScheduler {
+    /** The groups of consumers, highest priority first. There are few, so a list is fast enough. */
+    private final List<PriorityGroup> groups = new ArrayList<>();
+
+    private static final class PriorityGroup {
+        final int priority;
+        final ArrayDeque<SubscriptionState> rotation = new ArrayDeque<>();
+        int members;
+
+        PriorityGroup(int priority) {
+            this.priority = priority;
+        }
+    }
+
+    void add(SubscriptionState subscription) {
+        group(subscription.priority()).members++;
+        activate(subscription);
+    }
+
+    void remove(SubscriptionState subscription) {
+        PriorityGroup group = group(subscription.priority());
+        group.members--;
+        if (subscription.isInRotation) {
+            group.rotation.remove(subscription);
+            subscription.isInRotation = false;
+        }
+        if (group.members == 0) {
+            groups.remove(group);
+        }
+    }
+
+    /** Called when the consumer may be able to take a delivery. If so, it joins the end of the rotation. */
+    void activate(SubscriptionState subscription) {
+        if (!subscription.isInRotation && subscription.canTake()) {
+            subscription.isInRotation = true;
+            group(subscription.priority()).rotation.addLast(subscription);
+        }
+    }
+
+    /** Whether any consumer can take a delivery now. */
+    boolean hasNext() {
+        for (int i = 0; i < groups.size(); i++) {
+            ArrayDeque<SubscriptionState> rotation = groups.get(i).rotation;
+            SubscriptionState first = rotation.peekFirst();
+            while (first != null) {
+                if (first.canTake()) {
+                    return true;
+                }
+                rotation.removeFirst();
+                first.isInRotation = false;
+                first = rotation.peekFirst();
+            }
+        }
+        return false;
+    }
+
+    /** Removes the next consumer from the rotation. Returns null if no consumer can take a delivery. */
+    @Nullable
+    SubscriptionState next() {
+        if (!hasNext()) {
+            return null;
+        }
+        for (int i = 0; i < groups.size(); i++) {
+            SubscriptionState first = groups.get(i).rotation.pollFirst();
+            if (first != null) {
+                first.isInRotation = false;
+                return first;
+            }
+        }
+        return null;
+    }
+
+    private PriorityGroup group(int priority) {
+        int at = 0;
+        while (at < groups.size() && groups.get(at).priority > priority) {
+            at++;
+        }
+        if (at < groups.size() && groups.get(at).priority == priority) {
+            return groups.get(at);
+        }
+        PriorityGroup group = new PriorityGroup(priority);
+        groups.add(at, group);
+        return group;
+    }
+}

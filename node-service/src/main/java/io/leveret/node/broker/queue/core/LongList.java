@@ -1,0 +1,28 @@
+package io.leveret.node.broker.queue.core;
+
+import java.util.Arrays;
+
+/** A list of long values without boxing. */
+final class LongList {
+    private long[] values = new long[16];
+    private int size;
+
+    void add(long value) {
+        if (size == values.length) {
+            values = Arrays.copyOf(values, 2 * size);
+        }
+        values[size++] = value;
+    }
+
+    long get(int at) {
+        return values[at];
+    }
+
+    int size() {
+        return size;
+    }
+
+    long[] toArray() {
+        return Arrays.copyOf(values, size);
+    }
+}

@@ -1,0 +1,180 @@
+package io.leveret.node.broker.queue.core;
+
+import io.leveret.node.broker.message.CodecException;
+import io.leveret.node.broker.message.IdRangeSet;
+import io.leveret.node.broker.message.IdRangeSetBuilder;
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.message.RecordReader;
+import io.leveret.node.broker.message.RecordWriter;
+import io.leveret.node.broker.queue.core.QueueEvent.Published;
+import io.leveret.node.broker.queue.core.QueueEvent.Purged;
+import io.leveret.node.broker.queue.core.QueueEvent.Reason;
+import io.leveret.node.broker.queue.core.QueueEvent.Settled;
+
+/**
+ * Encodes the events of a queue, for the journal and for the link alike. An event has a small head. In a Published
+ * event the header and body of the message follow, so that journal and link can write these arrays without copying
+ * them. The length of an event is stored outside it.
+ *
+ * <pre>
+ * event     = version and type (1 byte: the version, now 1, in the upper half), then by type:
+ * type 1    = Published: flags(1) [priority(1)] [expiresAtMillis(8)] [origin] exchange routingKey
+ *             headerLength(varint) bodyLength(varint) header body
+ * flags     = 1 persistent, 2 resent, 4 has an origin, 8 has a priority, 16 has a deadline
+ * origin    = node boot channel number floor (varints)
+ * exchange, routingKey = length(1) UTF-8
+ * type 2    = Settled: reason(1) runs
+ * type 3    = Purged: runs
+ * runs      = count(varint), then for each run of consecutive ids: epoch (zigzag varint, difference to the last run)
+ *             first index (varint) length − 1 (varint)
+ * </pre>
+ */
+public final class QueueEventCodec {
+    private static final int VERSION = 1;
+    private static final int PUBLISHED = 1;
+    private static final int SETTLED = 2;
+    private static final int PURGED = 3;
+
+    private static final int IS_PERSISTENT = 1;
+    private static final int IS_RESENT = 2;
+    private static final int HAS_ORIGIN = 4;
+    private static final int HAS_PRIORITY = 8;
+    private static final int HAS_DEADLINE = 16;
+    private static final int FLAGS_KNOWN = 31;
+
+    private static final Reason[] REASONS = Reason.values();
+
+    private QueueEventCodec() {}
+
+    /** Writes an event without the header and body of its message. */
+    public static void writeHead(RecordWriter head, QueueEvent event) {
+        if (event instanceof Published published) {
+            putPublished(head, published);
+        } else if (event instanceof Settled settled) {
+            head.putByte(VERSION << 4 | SETTLED);
+            head.putByte(settled.why().ordinal());
+            putRuns(head, settled.ids());
+        } else {
+            head.putByte(VERSION << 4 | PURGED);
+            putRuns(head, ((Purged) event).ids());
+        }
+    }
+
+    private static void putPublished(RecordWriter head, Published event) {
+        Message message = event.message();
+        PublishId origin = event.origin();
+        int flags = (message.isPersistent() ? IS_PERSISTENT : 0)
+                | (event.isResent() ? IS_RESENT : 0)
+                | (origin != null ? HAS_ORIGIN : 0)
+                | (event.priority() != 0 ? HAS_PRIORITY : 0)
+                | (event.expiresAtMillis() != LiveMessage.NEVER ? HAS_DEADLINE : 0);
+        head.putByte(VERSION << 4 | PUBLISHED);
+        head.putByte(flags);
+        if (event.priority() != 0) {
+            head.putByte(event.priority());
+        }
+        if (event.expiresAtMillis() != LiveMessage.NEVER) {
+            head.putFixedLong(event.expiresAtMillis());
+        }
+        if (origin != null) {
+            head.putVar(origin.node());
+            head.putVar(origin.boot());
+            head.putVar(origin.channel());
+            head.putVar(origin.number());
+            head.putVar(event.floor());
+        }
+        head.putShortText(message.exchange());
+        head.putShortText(message.routingKey());
+        head.putVar(message.header().length);
+        head.putVar(message.body().length);
+    }
+
+    /**
+     * Decodes one event, which must take the rest of the reader. Its message has the origin of the event.
+     *
+     * @throws CodecException if the bytes are not a valid event
+     */
+    public static QueueEvent decode(RecordReader source) {
+        int first = source.getByte();
+        if (first >>> 4 != VERSION) {
+            throw CodecException.unknown("event of version", first >>> 4);
+        }
+        QueueEvent event;
+        switch (first & 15) {
+            case PUBLISHED:
+                event = getPublished(source);
+                break;
+            case SETTLED:
+                int reason = source.getByte();
+                if (reason >= REASONS.length) {
+                    throw CodecException.unknown("unknown reason", reason);
+                }
+                event = new Settled(getRuns(source), REASONS[reason]);
+                break;
+            case PURGED:
+                event = new Purged(getRuns(source));
+                break;
+            default:
+                throw CodecException.unknown("event of type", first & 15);
+        }
+        source.expectEnd();
+        return event;
+    }
+
+    private static Published getPublished(RecordReader source) {
+        int flags = source.getByte();
+        if ((flags & ~FLAGS_KNOWN) != 0) {
+            throw CodecException.unknown("unknown flags", flags);
+        }
+        int priority = (flags & HAS_PRIORITY) != 0 ? source.getByte() : 0;
+        long deadline = LiveMessage.NEVER;
+        if ((flags & HAS_DEADLINE) != 0) {
+
+            deadline = source.getFixedLong();
+        }
+        PublishId origin = null;
+        long floor = 0;
+        if ((flags & HAS_ORIGIN) != 0) {
+            origin = new PublishId(source.getInt(), source.getVar(), source.getVar(), source.getVar());
+            floor = source.getVar();
+        }
+        String exchange = source.getShortText();
+        String routingKey = source.getShortText();
+        int headerLength = source.getInt();
+        int bodyLength = source.getInt();
+        byte[] header = source.getRaw(headerLength);
+        byte[] body = source.getRaw(bodyLength);
+        Message message = new Message(exchange, routingKey, header, body, (flags & IS_PERSISTENT) != 0);
+        return new Published(message.withOrigin(origin), origin, floor, (flags & IS_RESENT) != 0, priority, deadline);
+    }
+
+    private static void putRuns(RecordWriter target, IdRangeSet ids) {
+        target.putVar(ids.runCount());
+        long epoch = 0;
+        for (int run = 0; run < ids.runCount(); run++) {
+            long difference = ids.epoch(run) - epoch;
+            target.putVar(difference << 1 ^ difference >> 63);
+            target.putVar(ids.firstIndex(run));
+            target.putVar(ids.lastIndex(run) - ids.firstIndex(run));
+            epoch = ids.epoch(run);
+        }
+    }
+
+    private static IdRangeSet getRuns(RecordReader source) {
+        int count = source.getCount();
+        IdRangeSetBuilder runs = new IdRangeSetBuilder();
+        long epoch = 0;
+        for (int run = 0; run < count; run++) {
+            long zigzag = source.getVar();
+            epoch += zigzag >>> 1 ^ -(zigzag & 1);
+            long first = source.getVar();
+            long more = source.getVar();
+            if (first < 0 || more < 0 || first + more < first) {
+                throw new CodecException("a run that ends before it starts");
+            }
+            runs.add(epoch, first, first + more);
+        }
+        return runs.build();
+    }
+}

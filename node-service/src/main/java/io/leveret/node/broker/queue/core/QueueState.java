@@ -1,0 +1,32 @@
+package io.leveret.node.broker.queue.core;
+
+import io.leveret.node.broker.message.MessageId;
+import java.util.function.Consumer;
+
+/**
+ * The replicated content of a queue. Every replica that applied the same events has the same content. Pure.
+ *
+ * <p>Owned by the queue's executor.
+ */
+public final class QueueState {
+    private final LiveMessages live = new LiveMessages();
+
+    public LiveMessages live() {
+        return live;
+    }
+
+    /**
+     * Applies an event. Settled and Purged ids that are not held are ignored.
+     *
+     * @param removed gets each message that left, in id order
+     */
+    public void apply(QueueEvent event, MessageId id, Consumer<LiveMessage> removed) {
+        if (event instanceof QueueEvent.Published) {
+            live.add(LiveMessage.of(id, (QueueEvent.Published) event));
+        } else if (event instanceof QueueEvent.Settled) {
+            live.removeAll(((QueueEvent.Settled) event).ids(), removed);
+        } else if (event instanceof QueueEvent.Purged) {
+            live.removeAll(((QueueEvent.Purged) event).ids(), removed);
+        }
+    }
+}

@@ -1,0 +1,286 @@
+package io.leveret.node.clients;
+
+import io.leveret.model.UserName;
+import io.leveret.model.VhostName;
+import io.leveret.node.broker.auth.Permissions;
+import io.leveret.node.broker.auth.RemoteUsageProvider;
+import io.leveret.node.broker.auth.Usage;
+import io.leveret.node.broker.auth.Usage.Count;
+import io.leveret.node.broker.definitions.HeapEstimate;
+import io.leveret.node.runtime.SerialExecutor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Enforces the limits for connections (of a vhost, of a user, of this node) and for channels (of a user, of this node),
+ * and the limit of the heap that connections, channels and consumers take together. Any thread.
+ *
+ * <pre>
+ * pending ──(below the limits of the whole cluster)──► open ──► released
+ *    └───────(a limit is reached)────────────────────────────────▲
+ * </pre>
+ *
+ * A permit counts as pending before this node asks the other nodes for their counts. So at least one of two requests
+ * for the last permit sees the other, and a limit is never exceeded. When only pending permits stand in the way, the
+ * request is repeated, {@link #TRIES_MAX} times at most. Without a limit no node is asked.
+ */
+public final class AdmissionController {
+    static final int TRIES_MAX = 8;
+    private static final long AGAIN_MILLIS_MIN = 10;
+    private static final int AGAIN_MILLIS_SPREAD = 50;
+    /** Has no common divisor with the spread, so that successive delays differ. */
+    private static final int SPREAD_STEP = 17;
+
+    private static final int KIB = 1024;
+    // Rounded up from the table in BENCHMARKS.md.
+    private static final int CONNECTION_KIB = 6;
+    private static final int CHANNEL_KIB = 5;
+    private static final int CONSUMER_KIB = 2;
+    private static final Key HEAP = new NodeLocalKey("heap");
+
+    private final ServerLimits limits;
+    private final Permissions permissions;
+    private final RemoteUsageProvider elsewhere;
+    private volatile LongSupplier heapLeft = () -> Long.MAX_VALUE;
+    /** Has no entries that are zero. */
+    private final ConcurrentMap<Key, Count> counts = new ConcurrentHashMap<>();
+    /** Varies the delays, so that competing requests do not ask again at the same time. */
+    private final AtomicInteger spread;
+
+    /** @param seed differs from node to node */
+    AdmissionController(ServerLimits limits, Permissions permissions, RemoteUsageProvider elsewhere, int seed) {
+        this.limits = limits;
+        this.permissions = permissions;
+        this.elsewhere = elsewhere;
+        this.spread = new AtomicInteger(seed);
+    }
+
+    /** Adds a limit for the heap of clients that changes with the definitions. */
+    void limitHeap(LongSupplier bytesMax) {
+        heapLeft = bytesMax;
+    }
+
+    long heapBytes() {
+        return (long) KIB * count(HEAP).open();
+    }
+
+    /** A count that a limit may apply to. */
+    private sealed interface Key {
+        /** The count on all other nodes; zero when only this node counts. */
+        default Count in(Usage usage) {
+            return Count.ZERO;
+        }
+    }
+
+    private record VhostConnectionsKey(VhostName vhost) implements Key {
+        @Override
+        public Count in(Usage usage) {
+            return usage.ofVhost();
+        }
+    }
+
+    private record UserConnectionsKey(UserName user) implements Key {
+        @Override
+        public Count in(Usage usage) {
+            return usage.ofUser();
+        }
+    }
+
+    private record UserChannelsKey(UserName user) implements Key {
+        @Override
+        public Count in(Usage usage) {
+            return usage.channels();
+        }
+    }
+
+    private record NodeLocalKey(String what) implements Key {}
+
+    /** A limit for one permit, and the reason when it is reached. A negative limit is none. */
+    private record Claim(Key key, int amount, long max, String refusal) {
+        Claim(Key key, long max, String refusal) {
+            this(key, 1, max, refusal);
+        }
+    }
+
+    /** @param table what the client has sent, and the node keeps */
+    private Claim heap(int kib, Map<String, ?> table) {
+        long most = Math.min(limits.clientBytesMax(), heapLeft.getAsLong());
+        String refusal = "the connections, channels and consumers of this node have reached their limit of "
+                + (most >> 20) + " MiB, "
+                + (most < limits.clientBytesMax() ? "the heap that its definitions leave" : "half of its heap")
+                + ". Close some, or raise -Xmx";
+        return new Claim(HEAP, kib + (int) (HeapEstimate.of(table) / KIB), most / KIB, refusal);
+    }
+
+    /** The counts of this node. */
+    Usage usage(UserName user, VhostName vhost) {
+        return new Usage(
+                count(new VhostConnectionsKey(vhost)),
+                count(new UserConnectionsKey(user)),
+                count(new UserChannelsKey(user)));
+    }
+
+    private Count count(Key key) {
+        return counts.getOrDefault(key, Count.ZERO);
+    }
+
+    /** Requests a permit for a new connection. @param executor runs further attempts */
+    Permit connection(UserName user, VhostName vhost, Map<String, ?> clientProperties, SerialExecutor executor) {
+        long ofVhost = permissions.connectionsMax(vhost);
+        long ofUser = permissions.connectionsMax(user);
+        List<Claim> claims = List.of(
+                heap(CONNECTION_KIB, clientProperties),
+                new Claim(
+                        new NodeLocalKey("connections"),
+                        limits.connectionsMax(),
+                        "connection refused: node connection limit (" + limits.connectionsMax() + ") is reached"),
+                new Claim(
+                        new VhostConnectionsKey(vhost),
+                        ofVhost,
+                        "access to vhost '" + vhost + "' refused for user '" + user + "': connection limit (" + ofVhost
+                                + ") is reached"),
+                new Claim(
+                        new UserConnectionsKey(user),
+                        ofUser,
+                        "connection refused for user '" + user + "': user connection limit (" + ofUser
+                                + ") is reached"));
+        return take(new Permit(user, vhost, executor, claims));
+    }
+
+    /** Requests a permit for a new channel. @param executor runs further attempts */
+    public Permit channel(UserName user, VhostName vhost, SerialExecutor executor) {
+        long ofUser = permissions.channelsMax(user);
+        List<Claim> claims = List.of(
+                heap(CHANNEL_KIB, Map.of()),
+                new Claim(
+                        new NodeLocalKey("channels"),
+                        limits.channelsMax(),
+                        "number of channels opened on this node has reached the maximum allowed limit of ("
+                                + limits.channelsMax() + ")"),
+                new Claim(
+                        new UserChannelsKey(user),
+                        ofUser,
+                        "number of channels opened for user '" + user
+                                + "' has reached the maximum allowed user limit of (" + ofUser + ")"));
+        return take(new Permit(user, vhost, executor, claims));
+    }
+
+    /** Requests a permit for a new consumer. It asks no other node, so it is decided when this returns. */
+    public Permit consumer(UserName user, VhostName vhost, Map<String, ?> arguments, SerialExecutor executor) {
+        return take(new Permit(user, vhost, executor, List.of(heap(CONSUMER_KIB, arguments))));
+    }
+
+    private Permit take(Permit permit) {
+        permit.claims.forEach(claim -> add(claim, 0, 1));
+        permit.decide(1);
+        return permit;
+    }
+
+    private void add(Claim claim, int open, int pending) {
+        Count more = new Count(open * claim.amount(), pending * claim.amount());
+        counts.compute(claim.key(), (same, before) -> {
+            Count after = (before == null ? Count.ZERO : before).plus(more);
+            return after.equals(Count.ZERO) ? null : after;
+        });
+    }
+
+    private enum State {
+        PENDING,
+        OPEN,
+        RELEASED
+    }
+
+    /** The permit for one connection, channel or consumer, from its request to its release. */
+    public final class Permit {
+        private final UserName user;
+        private final VhostName vhost;
+        private final SerialExecutor executor;
+        private final List<Claim> claims;
+        private final AtomicReference<State> state = new AtomicReference<>(State.PENDING);
+        private final CompletableFuture<@Nullable String> decision = new CompletableFuture<>();
+
+        private Permit(UserName user, VhostName vhost, SerialExecutor executor, List<Claim> claims) {
+            this.user = user;
+            this.vhost = vhost;
+            this.executor = executor;
+            this.claims = claims;
+        }
+
+        /** Completes with null when the permit is granted, otherwise with the reason. On any thread. */
+        public CompletionStage<@Nullable String> decision() {
+            return decision;
+        }
+
+        /** The connection or channel has ended. Any number of times. */
+        public void release() {
+            State was = state.getAndSet(State.RELEASED);
+            if (was != State.RELEASED) {
+                int open = was == State.OPEN ? -1 : 0;
+                claims.forEach(claim -> add(claim, open, -1 - open));
+            }
+        }
+
+        private void decide(int tries) {
+            List<Claim> limited = new ArrayList<>();
+            for (Claim claim : claims) {
+                if (claim.max() >= 0) {
+                    Count here = count(claim.key());
+                    boolean isFull = claim.key() instanceof NodeLocalKey
+                            ? here.open() + here.pending() > claim.max()
+                            : here.open() >= claim.max();
+                    if (isFull) {
+                        refuse(claim);
+                        return;
+                    } else if (!(claim.key() instanceof NodeLocalKey)) {
+                        limited.add(claim);
+                    }
+                }
+            }
+            if (limited.isEmpty()) {
+                admit();
+            } else {
+                elsewhere.ask(user, vhost).thenAccept(there -> decide(limited, there, tries));
+            }
+        }
+
+        private void decide(List<Claim> limited, Usage there, int tries) {
+            for (Claim claim : limited) {
+                Count all = count(claim.key()).plus(claim.key().in(there));
+                boolean isContested = all.open() + all.pending() > claim.max();
+                if (all.open() >= claim.max() || (isContested && tries >= TRIES_MAX)) {
+                    refuse(claim);
+                    return;
+                } else if (isContested) {
+                    // Not all at the same time again.
+                    long millis = AGAIN_MILLIS_MIN + Math.floorMod(spread.addAndGet(SPREAD_STEP), AGAIN_MILLIS_SPREAD);
+                    executor.execute(() ->
+                            executor.schedule(() -> decide(tries + 1), TimeUnit.MILLISECONDS.toNanos(tries * millis)));
+                    return;
+                }
+            }
+            admit();
+        }
+
+        private void admit() {
+            if (state.compareAndSet(State.PENDING, State.OPEN)) {
+                claims.forEach(claim -> add(claim, 1, -1));
+                decision.complete(null);
+            }
+        }
+
+        private void refuse(Claim claim) {
+            release();
+            decision.complete(claim.refusal());
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package io.leveret.node.clients;
+
+import io.leveret.model.Networks;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.haproxy.HAProxyMessage;
+import io.netty.handler.codec.haproxy.HAProxyMessageDecoder;
+import io.netty.handler.codec.haproxy.HAProxyProxiedProtocol;
+import io.netty.util.NetUtil;
+import io.netty.util.ReferenceCountUtil;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delays the start of a connection, and its TLS handshake, until the header of the PROXY protocol has named the client. A
+ * trusted proxy must send a header, and nobody else may. Used on the socket's event loop. Bound: one header.
+ */
+final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
+    private static final Logger LOG = LoggerFactory.getLogger(ProxyProtocolHandler.class);
+    private static final int SECONDS_MAX = 5;
+
+    /** Of the optional fields of version 2, which are not used. */
+    private static final int TLV_BYTES_MAX = 4_096;
+
+    private final Networks proxies;
+    private final Runnable addHandlers;
+    private @Nullable Future<?> timeout;
+    private boolean isFromProxy;
+    private boolean isRefused;
+
+    /** @param addHandlers appends the handlers that get what follows the header */
+    ProxyProtocolHandler(Networks proxies, Runnable addHandlers) {
+        this.proxies = proxies;
+        this.addHandlers = addHandlers;
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) {
+        isFromProxy = ctx.channel().remoteAddress() instanceof InetSocketAddress sender
+                && proxies.contains(sender.getAddress());
+        String silence = isFromProxy ? "no complete PROXY protocol header" : "nothing";
+        timeout = ctx.executor()
+                .schedule(
+                        () -> refuse(ctx, "it sent " + silence + " within " + SECONDS_MAX + " seconds"),
+                        SECONDS_MAX,
+                        TimeUnit.SECONDS);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        if (isRefused) {
+            ReferenceCountUtil.release(message);
+        } else if (message instanceof HAProxyMessage header) {
+            try {
+                takeAddresses(ctx, header);
+            } finally {
+                header.release();
+            }
+            begin(ctx);
+            ctx.pipeline().remove(this);
+        } else {
+            firstBytes(ctx, (ByteBuf) message);
+        }
+    }
+
+    /** The codec waits for 13 bytes, but an AMQP client waits for an answer after 8. So the first byte decides. */
+    private void firstBytes(ChannelHandlerContext ctx, ByteBuf in) {
+        byte first = in.getByte(in.readerIndex());
+        boolean isHeader = first == 'P' || first == '\r';
+        if (isHeader != isFromProxy) {
+            in.release();
+            refuse(
+                    ctx,
+                    isFromProxy
+                            ? "it sent no PROXY protocol header. Make the proxy send one, or let clients connect"
+                                    + " directly by listing only the proxies in LEVERET_TRUSTED_PROXIES"
+                            : "it sent a PROXY protocol header, but is not in LEVERET_TRUSTED_PROXIES");
+        } else if (isHeader) {
+            ctx.pipeline().addFirst(new HAProxyMessageDecoder(TLV_BYTES_MAX)).fireChannelRead(in);
+        } else {
+            begin(ctx);
+            ctx.fireChannelRead(in);
+            ctx.pipeline().remove(this);
+        }
+    }
+
+    /** Other headers, such as those of health checks, leave the addresses of the socket. */
+    private static void takeAddresses(ChannelHandlerContext ctx, HAProxyMessage header) {
+        HAProxyProxiedProtocol protocol = header.proxiedProtocol();
+        if (protocol == HAProxyProxiedProtocol.TCP4 || protocol == HAProxyProxiedProtocol.TCP6) {
+            InetAddress proxy = ((InetSocketAddress) ctx.channel().remoteAddress()).getAddress();
+            Endpoints.proxied(
+                    ctx.channel(),
+                    new InetSocketAddress(client(address(header.sourceAddress()), proxy), header.sourcePort()),
+                    new InetSocketAddress(address(header.destinationAddress()), header.destinationPort()));
+        }
+    }
+
+    private static InetAddress address(String checked) {
+        return NetUtil.createInetAddressFromIpAddressString(checked);
+    }
+
+    /** A client on the loopback address of another machine must not count as local for {@code loopback_users}. */
+    static InetAddress client(InetAddress named, InetAddress proxy) {
+        return named.isLoopbackAddress() && !proxy.isLoopbackAddress() ? proxy : named;
+    }
+
+    private void begin(ChannelHandlerContext ctx) {
+        addHandlers.run();
+        ctx.fireChannelActive();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        if (cause instanceof IOException) {
+            ctx.close(); // health checks end with a reset
+            return;
+        }
+        Throwable root = cause;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        refuse(ctx, "its PROXY protocol header is invalid: " + ClientLogin.shown(String.valueOf(root.getMessage())));
+    }
+
+    private void refuse(ChannelHandlerContext ctx, String reason) {
+        if (!isRefused) {
+            isRefused = true;
+            LOG.warn("connection from {} refused: {}", ctx.channel().remoteAddress(), reason);
+            ctx.close();
+        }
+    }
+
+    /** Also when the socket has closed. */
+    @Override
+    public void handlerRemoved(ChannelHandlerContext ctx) {
+        if (timeout != null) {
+            timeout.cancel(false);
+        }
+    }
+}

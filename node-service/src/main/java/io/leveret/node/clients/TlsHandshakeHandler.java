@@ -1,0 +1,68 @@
+package io.leveret.node.clients;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delays the start of a connection until its TLS handshake has succeeded. A client that does not speak TLS, or has no
+ * valid certificate, costs only a socket and a line in the log.
+ */
+final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
+    private static final Logger LOG = LoggerFactory.getLogger(TlsHandshakeHandler.class);
+
+    private boolean isOver;
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) {
+        // Passed on when the handshake has succeeded.
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof SslHandshakeCompletionEvent done) {
+            if (done.isSuccess()) {
+                ctx.fireChannelActive();
+                ctx.pipeline().remove(this);
+            } else {
+                end(ctx, done.cause());
+            }
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        end(ctx, cause);
+    }
+
+    private void end(ChannelHandlerContext ctx, Throwable cause) {
+        if (isOver) {
+            return; // the same failure is reported twice
+        }
+        isOver = true;
+        Throwable root = cause;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        LOG.warn("TLS handshake with {} failed: {}", Endpoints.client(ctx.channel()), reason(root));
+        ctx.close();
+    }
+
+    /** The reason on one line, whatever the client has sent. */
+    private static String reason(Throwable cause) {
+        if (cause instanceof NotSslRecordException) {
+            return "the client does not speak TLS";
+        } else if (cause instanceof IOException && cause.getMessage() == null) {
+            return "the client closed the connection";
+        } else if (cause instanceof SslHandshakeTimeoutException) {
+            return cause.getMessage() + ". If this is the Java client with useNio(), see docs/operating/clients.md";
+        }
+        return String.valueOf(cause.getMessage() == null ? cause : cause.getMessage())
+                .replaceAll("\\p{Cntrl}+", " ");
+    }
+}

@@ -1,0 +1,52 @@
+package io.leveret.node.clients.channel;
+
+import io.leveret.node.broker.message.FieldTableCodec;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules of a consumer's arguments. An argument that asks for something that queues here do not do is refused, so that
+ * no client relies on it. Unknown arguments are kept and have no effect. Pure.
+ */
+final class ConsumerArguments {
+    private static final String PRIORITY = "x-priority";
+    private static final String CANCEL_ON_FAILOVER = "x-cancel-on-ha-failover";
+    private static final String CREDIT = "x-credit";
+    private static final String STREAM = "x-stream-";
+
+    private ConsumerArguments() {}
+
+    /**
+     * What is wrong with the arguments, as a sentence; empty if they are valid.
+     *
+     * @param queue the name of the queue and its vhost, as errors show them
+     */
+    static Optional<String> fault(Map<String, ? extends @Nullable Object> arguments, String queue) {
+        for (Map.Entry<String, ? extends @Nullable Object> each : arguments.entrySet()) {
+            String what = fault(each.getKey(), each.getValue());
+            if (!what.isEmpty()) {
+                return Optional.of("invalid arg '" + each.getKey() + "' for queue " + queue + ": " + what);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static String fault(String name, @Nullable Object value) {
+        if (name.startsWith(STREAM)) {
+            return "only streams have it, and this is a queue";
+        }
+        return switch (name) {
+            case PRIORITY ->
+                isInteger(value) ? "" : "\"expected integer, got " + FieldTableCodec.typeName(value) + "\"";
+            case CANCEL_ON_FAILOVER ->
+                value instanceof Boolean ? "" : "{unacceptable_type," + FieldTableCodec.typeName(value) + "}";
+            case CREDIT -> "there is no credit for single consumers; limit their deliveries with basic.qos";
+            default -> "";
+        };
+    }
+
+    private static boolean isInteger(@Nullable Object value) {
+        return value instanceof Integer || value instanceof Long || value instanceof Short || value instanceof Byte;
+    }
+}

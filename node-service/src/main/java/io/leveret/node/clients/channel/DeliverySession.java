@@ -1,0 +1,109 @@
+package io.leveret.node.clients.channel;
+
+import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.queue.Subscriber;
+import io.leveret.node.broker.queue.Subscription;
+import io.leveret.node.broker.queue.Subscription.Settlement;
+import io.leveret.node.clients.DeliveryCounts;
+import io.leveret.node.runtime.SerialExecutor;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One subscription of a channel, for a consumer or for basic.get. Joins the acks of a batch into ranges, since most
+ * clients settle one by one and in order. Used on the connection's event loop.
+ */
+abstract class DeliverySession extends UnackedDeliveries.Source implements Subscriber {
+    final DeliveryCounts counts;
+
+    private final SerialExecutor executor;
+    private final BooleanSupplier isTransactional;
+
+    @Nullable
+    private Subscription subscription;
+
+    private boolean isClosed;
+    private boolean isFlushPlanned;
+    private long ackFrom;
+    private long ackTo;
+
+    /** @param isTransactional whether the channel is in transaction mode: a commit settles deliveries by their ids */
+    DeliverySession(SerialExecutor executor, BooleanSupplier isTransactional, DeliveryCounts counts) {
+        this.counts = counts;
+        this.executor = executor;
+        this.isTransactional = isTransactional;
+    }
+
+    /** The queue that sends the deliveries. */
+    abstract QueueHandle queue();
+
+    @Override
+    public final SerialExecutor executor() {
+        return executor;
+    }
+
+    @Override
+    public final boolean wantsIds() {
+        return isTransactional.getAsBoolean();
+    }
+
+    /** The queue has accepted the subscription. */
+    final void opened(Subscription opened) {
+        subscription = opened;
+        if (isClosed) {
+            opened.close();
+        }
+    }
+
+    final @Nullable Subscription subscription() {
+        return subscription;
+    }
+
+    final boolean isClosed() {
+        return isClosed;
+    }
+
+    final void settle(long from, long to, Settlement settlement) {
+        if (settlement != Settlement.ACK) {
+            flushAcks();
+            if (subscription != null) {
+                subscription.settle(from, to, settlement);
+            }
+            return;
+        }
+        if (ackFrom != 0 && ackTo + 1 == from) {
+            ackTo = to;
+        } else {
+            flushAcks();
+            ackFrom = from;
+            ackTo = to;
+        }
+        if (!isFlushPlanned) {
+            isFlushPlanned = true;
+            executor.atEndOfBatch(() -> {
+                isFlushPlanned = false;
+                flushAcks();
+            });
+        }
+    }
+
+    /** Ends the subscription. The queue requeues the unsettled deliveries. */
+    void close() {
+        if (isClosed) {
+            return;
+        }
+        flushAcks();
+        isClosed = true;
+        if (subscription != null) {
+            subscription.close();
+        }
+    }
+
+    /** Sends the collected acks to the queue. Any other message to the queue must come after them. */
+    final void flushAcks() {
+        if (ackFrom != 0 && subscription != null && !isClosed) {
+            subscription.settle(ackFrom, ackTo, Settlement.ACK);
+        }
+        ackFrom = 0;
+    }
+}

@@ -1,0 +1,67 @@
+package io.leveret.node.clients.channel;
+
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.clients.DeliveryCounts;
+import io.leveret.node.runtime.SerialExecutor;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The subscription that serves basic.get of one channel on one queue. It gets one message for each request. */
+final class GetSession extends DeliverySession {
+    private final QueueHandle queue;
+    private final boolean isNoAck;
+    private final Runnable whenCancelled;
+
+    @Nullable
+    private GetDelivery got;
+
+    GetSession(
+            SerialExecutor executor,
+            BooleanSupplier isTransactional,
+            QueueHandle queue,
+            DeliveryCounts counts,
+            boolean isNoAck,
+            Runnable whenCancelled) {
+        super(executor, isTransactional, counts);
+        this.queue = queue;
+        this.isNoAck = isNoAck;
+        this.whenCancelled = whenCancelled;
+    }
+
+    @Override
+    QueueHandle queue() {
+        return queue;
+    }
+
+    boolean isNoAck() {
+        return isNoAck;
+    }
+
+    /** Always true: each message is the answer to a request. */
+    @Override
+    public boolean isWritable() {
+        return true;
+    }
+
+    @Override
+    public void deliver(long number, Message message, boolean isRedelivered) {
+        got = new GetDelivery(number, message, isRedelivered);
+    }
+
+    @Override
+    public void cancelled(CancelReason reason) {
+        whenCancelled.run();
+    }
+
+    /** Removes and returns the message of the last request; null when the queue was empty. */
+    @Nullable
+    GetDelivery take() {
+        GetDelivery taken = got;
+        got = null;
+        return taken;
+    }
+
+    /** The message of one request. */
+    record GetDelivery(long number, Message message, boolean isRedelivered) {}
+}

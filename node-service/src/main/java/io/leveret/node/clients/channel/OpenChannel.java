@@ -1,0 +1,109 @@
+package io.leveret.node.clients.channel;
+
+import io.leveret.node.broker.vhost.BrokerException;
+import io.leveret.node.clients.AdmissionController;
+import io.leveret.node.clients.ChannelCounters;
+import io.leveret.node.clients.ChannelStatistics;
+import io.leveret.node.clients.ConnectionContext;
+import io.leveret.node.clients.ConnectionRegistry;
+import java.net.InetSocketAddress;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The publisher, consumers and transactions of one channel, with its permit and its counters. A protocol without channels
+ * has one for each connection. Used on the connection's event loop.
+ */
+public final class OpenChannel {
+    private final ChannelContext channel;
+    private final ConnectionContext context;
+    private final ConnectionRegistry registry;
+    private final AdmissionController.Permit permit;
+    private final ChannelCounters counters;
+    private final ChannelConsumers consumers;
+    private final ChannelPublisher publisher;
+    private final ChannelTransaction transaction;
+    private final ChannelQueues queues;
+
+    /** @param isGone whether the connection has ended. Any thread */
+    public OpenChannel(
+            ChannelContext channel, ConnectionContext context, ConnectionRegistry registry, BooleanSupplier isGone) {
+        this.channel = channel;
+        this.context = context;
+        this.registry = registry;
+        permit = context.admission()
+                .channel(context.login().user(), context.vhost().name(), context.executor());
+        counters = new ChannelCounters(registry.totals());
+        consumers = new ChannelConsumers(channel, context, counters);
+        publisher = new ChannelPublisher(channel, context, counters, consumers.replies());
+        transaction = new ChannelTransaction(channel, context, publisher, consumers);
+        queues = new ChannelQueues(channel, context, publisher, isGone);
+        registry.channelOpened();
+        context.events().channelOpened(context, channel.number());
+    }
+
+    /** Suspends the channel until the limits have let it in. It fails if they do not. */
+    public void awaitAdmission(Runnable then) {
+        channel.await(permit.decision(), refusal -> {
+            if (refusal != null) {
+                throw new BrokerException(BrokerException.Kind.NOT_ALLOWED, refusal);
+            }
+            then.run();
+        });
+    }
+
+    public ChannelConsumers consumers() {
+        return consumers;
+    }
+
+    public ChannelPublisher publisher() {
+        return publisher;
+    }
+
+    public ChannelQueues queues() {
+        return queues;
+    }
+
+    public ChannelTransaction transaction() {
+        return transaction;
+    }
+
+    /** Its queues get back what is unsettled. It is listed until {@link #free}. */
+    public void end() {
+        transaction.end();
+        consumers.close();
+        publisher.close();
+    }
+
+    public void free() {
+        registry.channelClosed(context.vhost().name(), counters);
+        context.events().channelClosed(context, channel.number());
+        permit.release();
+    }
+
+    public ChannelStatistics statistics(
+            InetSocketAddress peer, boolean isRunning, long usedAtMillis, long usualTimeoutMillis) {
+        return new ChannelStatistics(
+                channel.name(),
+                context.name(),
+                channel.number(),
+                context.vhost().name().value(),
+                context.login().user().value(),
+                peer.getAddress().getHostAddress(),
+                peer.getPort(),
+                isRunning ? "running" : "closing",
+                usedAtMillis,
+                consumers.unacked(),
+                publisher.unconfirmed(),
+                transaction.publishes(),
+                transaction.settlements(),
+                consumers.prefetch(),
+                consumers.globalPrefetch(),
+                transaction.isSelected(),
+                publisher.isConfirm(),
+                counters.report(),
+                counters.exchanges.snapshot(),
+                publisher.copies(),
+                counters.deliveries(),
+                consumers.statistics(usualTimeoutMillis));
+    }
+}

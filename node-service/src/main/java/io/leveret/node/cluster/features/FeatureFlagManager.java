@@ -1,0 +1,103 @@
+package io.leveret.node.cluster.features;
+
+import io.leveret.model.Causes;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.cluster.metadata.MetadataListener;
+import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.runtime.FaultHandler;
+import io.leveret.node.runtime.Worker;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Does the part of one node in {@link FeatureFlags}, and keeps its {@link FeatureFile}. It stops the node at a flag of a
+ * later release, before the next entry of the log is applied. Has its own thread. Bound: one round of proposals at a time.
+ */
+public final class FeatureFlagManager implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(FeatureFlagManager.class);
+    private static final long RETRY_NANOS = Duration.ofSeconds(2).toNanos();
+
+    private final MetadataStore store;
+    private final FeatureFile file;
+    private final String version;
+    private final @Nullable String zone;
+    private final CompletableFuture<Boolean> announced = new CompletableFuture<>();
+    private final Worker worker;
+    private CompletableFuture<?> proposed = CompletableFuture.completedFuture(true);
+    private List<String> stored = List.of();
+
+    /** @param store has not started yet */
+    public FeatureFlagManager(
+            MetadataStore store, FeatureFile file, String version, @Nullable String zone, FaultHandler faults) {
+        this.store = store;
+        this.file = file;
+        this.version = version;
+        this.zone = zone;
+        worker = Worker.start("features", this::step, faults);
+        MetadataListener changes = (delta, image) -> {
+            if (delta.isReload()
+                    || !delta.nodes().isEmpty()
+                    || delta.definitions().hasParameters()) {
+                List<String> unknown = Feature.unknown(new FeatureFlags(image).enabled());
+                if (!unknown.isEmpty()) {
+                    String reason = Feature.refusal("the cluster", unknown);
+                    faults.fatal(reason, new IllegalStateException(reason));
+                }
+                worker.ring();
+            }
+        };
+        store.addListener(changes);
+    }
+
+    /** Completes when the cluster knows the features and the zone of this process, which is soon after its NodeUp. */
+    public CompletionStage<?> announced() {
+        return announced;
+    }
+
+    private long step() {
+        FeatureFlags flags = new FeatureFlags(store.cluster());
+        ClusterNode own = flags.image().node(store.localNode());
+        if (own != null && own.boot() == store.boot() && flags.isAnnounced(own.name(), zone)) {
+            announced.complete(true);
+        }
+        List<DefinitionChange> due = flags.due(store.localNode(), store.boot(), version, zone);
+        if (!due.isEmpty() && proposed.isDone()) {
+            proposed = CompletableFuture.allOf(due.stream()
+                    .map(each -> store.propose(new ClusterCommand.Define(each)).toCompletableFuture())
+                    .toArray(CompletableFuture[]::new));
+            proposed.thenRun(() -> worker.ring());
+        }
+        return keep(flags.enabled()) && due.isEmpty() ? Worker.UNTIL_RUNG : RETRY_NANOS;
+    }
+
+    private boolean keep(List<String> enabled) {
+        try {
+            if (!enabled.equals(stored)) {
+                file.add(enabled);
+                stored = enabled;
+                LOG.info("enabled feature flags: {}", enabled);
+            }
+            return true;
+        } catch (IOException e) {
+            LOG.warn("cannot save the feature flags, will retry: {}", Causes.describe(e));
+            return false;
+        }
+    }
+
+    /** Ends the thread, and stores what has changed last. */
+    @Override
+    public void close() {
+        worker.close();
+        keep(new FeatureFlags(store.cluster()).enabled());
+    }
+}

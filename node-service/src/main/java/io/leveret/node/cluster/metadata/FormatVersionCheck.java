@@ -1,0 +1,22 @@
+package io.leveret.node.cluster.metadata;
+
+import io.leveret.node.broker.message.CodecException;
+import io.leveret.node.runtime.UnknownFormatException;
+
+/** Tells an unknown format from damage, for whoever reads stored bytes behind a checksum. */
+public final class FormatVersionCheck {
+    private FormatVersionCheck() {}
+
+    /**
+     * Call it before anything treats a failure to decode as damage.
+     *
+     * @param place where the bytes are
+     * @throws UnknownFormatException when another release has written them
+     */
+    public static void refuseIfUnknown(Object place, RuntimeException failure) throws UnknownFormatException {
+        String unknown = failure instanceof CodecException codec ? codec.unknown() : null;
+        if (unknown != null) {
+            throw new UnknownFormatException(place, unknown);
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package io.leveret.node.cluster.peer;
+
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.DecoderException;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The last handler of the pipeline. It closes a connection that fails; the link then reports its end. */
+@ChannelHandler.Sharable
+final class PeerExceptionHandler extends ChannelInboundHandlerAdapter {
+    static final PeerExceptionHandler INSTANCE = new PeerExceptionHandler();
+    private static final Logger LOG = LoggerFactory.getLogger(PeerExceptionHandler.class);
+
+    private PeerExceptionHandler() {}
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        if (cause instanceof IOException || cause instanceof DecoderException) { // TLS failures are DecoderExceptions
+            LOG.debug("connection with {} failed", context.channel().remoteAddress(), cause);
+        } else {
+            LOG.error(
+                    "connection with {} closed after an unexpected error",
+                    context.channel().remoteAddress(),
+                    cause);
+        }
+        context.close();
+    }
+}

@@ -1,0 +1,125 @@
+package io.leveret.node.cluster.placement;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
+import io.leveret.model.definition.MirroringPolicy;
+import io.leveret.node.cluster.metadata.ClusterCommand.Move;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Spreads the leaders of mirrored queues evenly over the nodes. It only moves leaders, and only to in-sync replicas
+ * that stay there. So no replica is created, removed or missing. Queues without a possible move stay where they are.
+ * Pure.
+ */
+public final class LeaderBalancer {
+    /** A move must gain more than this part of the weight of its queue, because measured weights waver. */
+    private static final int GAIN_DIVISOR = 10;
+
+    private LeaderBalancer() {}
+
+    /**
+     * The moves to make, at most one per queue.
+     *
+     * @param queues the queues to spread; only the mirrored ones are counted and moved
+     * @param policies the mirroring policy of a queue; null for none
+     * @param weights how much each queue counts, at least 1
+     */
+    public static List<Move.Step> plan(
+            PlannedLoads loads,
+            Collection<QueuePlacement> queues,
+            Function<QueuePlacement, @Nullable MirroringPolicy> policies,
+            ToLongFunction<QueueName> weights) {
+        List<QueuePlacement> heaviestFirst = new ArrayList<>(queues);
+        heaviestFirst.sort(Comparator.comparingLong(each -> -weights.applyAsLong(each.queue())));
+        Map<NodeName, Long> led = new HashMap<>();
+        Map<QueuePlacement, List<NodeName>> open = new HashMap<>();
+        Set<QueuePlacement> left = new LinkedHashSet<>();
+        for (QueuePlacement queue : heaviestFirst) {
+            NodeName leader = queue.leader();
+            MirroringPolicy policy = policies.apply(queue);
+            if (leader != null && queue.isOpened() && policy != null) {
+                led.merge(leader, weights.applyAsLong(queue.queue()), Long::sum);
+                List<NodeName> able = able(loads, queue, leader, policy);
+                if (!able.isEmpty()) {
+                    open.put(queue, able);
+                    left.add(queue);
+                }
+            }
+        }
+        List<Move.Step> moves = new ArrayList<>();
+        boolean isMoving = true;
+        while (isMoving) {
+            // Each round either moves a queue for good or is the last one.
+            List<QueuePlacement> moved = new ArrayList<>();
+            for (QueuePlacement queue : left) {
+                NodeName from = queue.leader();
+                NodeName to = emptiest(led, open.get(queue)).orElse(null);
+                long weight = weights.applyAsLong(queue.queue());
+                if (from != null && to != null && count(led, from) - count(led, to) > leastGap(weight)) {
+                    led.merge(from, -weight, Long::sum);
+                    led.merge(to, weight, Long::sum);
+                    moves.add(new PlacementStep.Lead(to).of(queue));
+                    moved.add(queue);
+                }
+            }
+            left.removeAll(moved);
+            isMoving = !moved.isEmpty();
+        }
+        return moves;
+    }
+
+    /** Moving a queue of this weight pays if two nodes differ by more than this. */
+    static long leastGap(long weight) {
+        return weight + weight / GAIN_DIVISOR;
+    }
+
+    /** The moves that make a node the leader of all these queues that it may lead. */
+    static List<Move.Step> towards(
+            NodeName node,
+            PlannedLoads loads,
+            Collection<QueuePlacement> queues,
+            Function<QueuePlacement, @Nullable MirroringPolicy> policies) {
+        List<Move.Step> moves = new ArrayList<>();
+        for (QueuePlacement queue : queues) {
+            NodeName leader = queue.leader();
+            MirroringPolicy policy = policies.apply(queue);
+            if (leader != null
+                    && policy != null
+                    && able(loads, queue, leader, policy).contains(node)) {
+                moves.add(new PlacementStep.Lead(node).of(queue));
+            }
+        }
+        return moves;
+    }
+
+    private static List<NodeName> able(
+            PlannedLoads loads, QueuePlacement queue, NodeName leader, MirroringPolicy policy) {
+        return PlacementPlanner.wish(loads, queue, leader, policy).nodes().stream()
+                .filter(each -> !each.equals(leader) && queue.isInSync(each) && !loads.isDraining(each))
+                .toList();
+    }
+
+    private static Optional<NodeName> emptiest(Map<NodeName, Long> led, @Nullable List<NodeName> nodes) {
+        return nodes == null
+                ? Optional.empty()
+                : nodes.stream()
+                        .min(Comparator.<NodeName>comparingLong(each -> count(led, each))
+                                .thenComparing(Comparator.naturalOrder()));
+    }
+
+    private static long count(Map<NodeName, Long> led, NodeName node) {
+        return led.getOrDefault(node, 0L);
+    }
+}

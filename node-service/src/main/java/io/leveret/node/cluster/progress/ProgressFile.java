@@ -1,0 +1,93 @@
+package io.leveret.node.cluster.progress;
+
+import io.leveret.model.NodeName;
+import io.leveret.node.broker.message.CodecException;
+import io.leveret.node.broker.message.RecordReader;
+import io.leveret.node.broker.message.RecordWriter;
+import io.leveret.node.cluster.metadata.AppliedEntry;
+import io.leveret.node.cluster.metadata.FormatVersionCheck;
+import io.leveret.node.cluster.raft.MetadataDirectory;
+import io.leveret.node.runtime.AtomicFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The file in which a node keeps its own mark and those of its peers: see docs/internals/formats.md. Immutable.
+ *
+ * @param unconfirmed entries of the metadata log that this node has applied, and has not yet compared with a majority
+ */
+public record ProgressFile(ProgressMark own, Map<NodeName, ProgressMark> peers, List<AppliedEntry> unconfirmed) {
+    private static final Logger LOG = LoggerFactory.getLogger(ProgressFile.class);
+
+    private static final int VERSION = 1;
+    private static final ProgressFile NONE = new ProgressFile(ProgressMark.NONE, Map.of(), List.of());
+
+    private static AtomicFile file(Path data) {
+        return new AtomicFile(MetadataDirectory.in(data).resolve("progress"));
+    }
+
+    /** A damaged file counts as missing. That is safe: the peers then take the folder for one that was set back. */
+    public static ProgressFile read(Path data) throws IOException {
+        try {
+            return file(data)
+                    .read()
+                    .map(RecordReader::ofSealed)
+                    .map(ProgressFile::decode)
+                    .orElse(NONE);
+        } catch (CodecException e) {
+            FormatVersionCheck.refuseIfUnknown(file(data), e);
+            LOG.warn("ignoring the corrupt file 'progress' in {}: {}", MetadataDirectory.in(data), e.getMessage());
+            return NONE;
+        }
+    }
+
+    private static ProgressFile decode(RecordReader in) {
+        int version = in.getByte();
+        if (version != VERSION) {
+            throw CodecException.unknown("version", version);
+        }
+        ProgressMark own = ProgressMark.read(in);
+        Map<NodeName, ProgressMark> peers = new HashMap<>();
+        for (int left = in.getCount(); left > 0; left--) {
+            peers.put(new NodeName(in.getText()), ProgressMark.read(in));
+        }
+        return new ProgressFile(own, Map.copyOf(peers), entries(in));
+    }
+
+    static List<AppliedEntry> entries(RecordReader in) {
+        List<AppliedEntry> entries = new ArrayList<>();
+        for (int left = in.getCount(); left > 0; left--) {
+            entries.add(AppliedEntry.read(in));
+        }
+        return List.copyOf(entries);
+    }
+
+    static void write(RecordWriter out, List<AppliedEntry> entries) {
+        out.putVar(entries.size());
+        entries.forEach(each -> each.write(out));
+    }
+
+    void write(Path data) throws IOException {
+        RecordWriter out = new RecordWriter();
+        out.putByte(VERSION);
+        own.write(out);
+        out.putVar(peers.size());
+        peers.forEach((name, mark) -> {
+            out.putText(name.value());
+            mark.write(out);
+        });
+        write(out, unconfirmed);
+        file(data).write(out.sealed());
+    }
+
+    /** The mark of a folder that was last used in this boot. Release 0.3.0 raises the boot and leaves this file alone. */
+    public ProgressMark ownIn(long boot) {
+        return own.boot() == boot ? own : new ProgressMark(boot, 0);
+    }
+}

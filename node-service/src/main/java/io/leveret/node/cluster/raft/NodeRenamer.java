@@ -1,0 +1,104 @@
+package io.leveret.node.cluster.raft;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
+import io.leveret.model.definition.MirroringPolicy;
+import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.ClusterEdit;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.raft.MemberFiles.RenameRequest;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+
+/**
+ * Gives a node another name. The order stays in the metadata folder until the cluster has applied it, so a start
+ * that was interrupted goes on with it:
+ *
+ * <pre>
+ * stored -> start under the new name -> the vote moves to that name -> RenameNode -> deleted
+ * </pre>
+ *
+ * <p>The journal needs no change, because it knows nodes by their numbers.
+ */
+public final class NodeRenamer {
+    private NodeRenamer() {}
+
+    /**
+     * Blocks until the cluster has applied the order in a folder, if there is one.
+     *
+     * @param store has caught up
+     * @param aborted ends the waiting when it fails
+     */
+    public static void finish(MemberFiles files, MetadataStore store, CompletableFuture<?> aborted)
+            throws IOException, InterruptedException, ExecutionException {
+        RenameRequest order = files.newName().orElse(null);
+        if (order == null) {
+            return;
+        }
+        while (store.cluster().node(order.to()) == null && store.cluster().node(order.from()) != null) {
+            CompletionStage<?> answered = store.propose(new ClusterCommand.RenameNode(order.from(), order.to()))
+                    .handle((outcome, failure) -> true);
+            CompletableFuture.anyOf(aborted, answered.toCompletableFuture()).get();
+        }
+        files.removeNewName();
+    }
+
+    /**
+     * Prepares a closed store to vote under the new name. It may be repeated until the store has been opened.
+     *
+     * @param settings with the new name
+     */
+    public static void prepare(MetadataSettings settings) throws IOException {
+        if (settings.voters().size() == 1) {
+            ForceBoot.voteAlone(settings, settings.group(settings.state().generation()));
+        } else {
+            settings.files().note(MemberState.JoinState.EMPTY);
+        }
+    }
+
+    /**
+     * Stores the order for the next start.
+     *
+     * @param settings those of the node to rename, whose store is closed
+     * @throws IOException says what stands in the way
+     */
+    public static void order(MetadataSettings settings, NodeName to) throws IOException {
+        NodeName from = settings.node();
+        ClusterImage image = ForceBoot.preview(settings);
+        if (image.isMember(to)) {
+            throw new IOException("node " + to + " already exists in the cluster. Choose another name");
+        }
+        if (image.node(from) == null || settings.state().forced() != null) {
+            throw new IOException("this node has not finished starting. Run start_app first");
+        }
+        if (!new FeatureFlags(image).isEnabled(Feature.NODE_RENAMING)) {
+            throw new IOException(
+                    "the feature flag " + Feature.NODE_RENAMING.flag() + " is disabled. Upgrade all nodes first");
+        }
+        if (settings.voters().size() == 2) {
+            throw new IOException(
+                    "the other node would have no majority without this one. Add a third node or a witness first");
+        }
+        checkPolicies(image, from, to);
+        settings.files().store(new RenameRequest(from, to));
+    }
+
+    /** A policy that has only the former name would take the node's replicas away. */
+    private static void checkPolicies(ClusterImage image, NodeName from, NodeName to) throws IOException {
+        ClusterEdit cluster = new ClusterEdit(image, image.index());
+        for (QueueName queue : image.placements().keySet()) {
+            MirroringPolicy policy = cluster.mirroring(queue);
+            if (policy != null
+                    && policy.nodes().contains(from)
+                    && !policy.nodes().contains(to)) {
+                throw new IOException("the policy of queue " + queue + " names " + from + ". Start the node, and add "
+                        + to + " to its ha-params first");
+            }
+        }
+    }
+}

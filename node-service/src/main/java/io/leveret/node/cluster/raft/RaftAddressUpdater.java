@@ -1,0 +1,46 @@
+package io.leveret.node.cluster.raft;
+
+import io.leveret.node.runtime.Interruption;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import org.apache.ratis.client.RaftClientRpc;
+import org.apache.ratis.client.impl.RaftClientRpcWithProxy;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerRpcWithProxy;
+import org.apache.ratis.util.PeerProxyMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets a member return under another address. Ratis keeps the first address that it has heard for a name, for as long
+ * as the process runs. Any thread.
+ */
+final class RaftAddressUpdater {
+    private static final Logger LOG = LoggerFactory.getLogger(RaftAddressUpdater.class);
+
+    private volatile List<PeerProxyMap<?>> tables = List.of();
+
+    /** Takes the connections of this node. Before they are used. */
+    void of(RaftServer server, RaftClientRpc calls) {
+        tables = List.of(
+                ((RaftServerRpcWithProxy<?, ?>) server.getServerRpc()).getProxies(),
+                ((RaftClientRpcWithProxy<?>) calls).getProxies());
+    }
+
+    /** From now on these nodes are called at these addresses. */
+    void update(Collection<RaftPeer> peers) {
+        tables.forEach(table -> peers.forEach(peer -> RatisInternals.replaceAddress(table, peer)
+                .ifPresent(former -> Interruption.withoutWaiting(() -> close(former)))));
+    }
+
+    private static void close(Closeable connection) {
+        try {
+            connection.close();
+        } catch (IOException e) {
+            LOG.debug("the connection to a former address did not close", e);
+        }
+    }
+}

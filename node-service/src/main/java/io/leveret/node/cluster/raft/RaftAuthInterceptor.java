@@ -1,0 +1,81 @@
+package io.leveret.node.cluster.raft;
+
+import java.security.MessageDigest;
+import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.GroupListRequestProto;
+import org.apache.ratis.proto.RaftProtos.GroupManagementRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+
+/**
+ * Keeps callers without the secret out of Raft. Ratis has no password, but each call must name the group, and the id of the
+ * group is made from the secret. Two calls need no such id: one lists the groups, and one adds a group. This refuses them.
+ *
+ * @param password the group that a caller must name to get the list
+ * @param answering runs with each answer of this node, which may tell that an entry is on its disk
+ * @param promising runs before an answer that grants a vote or acknowledges a snapshot; an exception withholds it
+ * @param receiving hears of each request before Ratis does, and must check its group
+ */
+record RaftAuthInterceptor(RaftGroupId password, Runnable answering, Runnable promising, Consumer<Object> receiving)
+        implements ServerInterceptor {
+    static final String REFUSAL = "not a node of this cluster";
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        ServerCall<Q, A> watched = new SimpleForwardingServerCall<>(call) {
+            @Override
+            public void sendMessage(A message) {
+                if (isPromise(message)) {
+                    promising.run();
+                }
+                answering.run();
+                super.sendMessage(message);
+            }
+        };
+        return new SimpleForwardingServerCallListener<>(next.startCall(watched, headers)) {
+            private boolean isRefused;
+
+            @Override
+            public void onMessage(Q message) {
+                receiving.accept(message);
+                if (isAllowed(message)) {
+                    super.onMessage(message);
+                } else if (!isRefused) {
+                    isRefused = true;
+                    call.close(Status.PERMISSION_DENIED.withDescription(REFUSAL), new Metadata());
+                }
+            }
+
+            @Override
+            public void onHalfClose() {
+                if (!isRefused) {
+                    super.onHalfClose();
+                }
+            }
+        };
+    }
+
+    private static boolean isPromise(Object answer) {
+        return answer instanceof InstallSnapshotReplyProto
+                || (answer instanceof RequestVoteReplyProto vote
+                        && vote.getServerReply().getSuccess());
+    }
+
+    private boolean isAllowed(Object message) {
+        if (message instanceof GroupListRequestProto list) {
+            return MessageDigest.isEqual(
+                    password.toByteString().toByteArray(),
+                    list.getRpcRequest().getRaftGroupId().getId().toByteArray());
+        }
+        return !(message instanceof GroupManagementRequestProto);
+    }
+}

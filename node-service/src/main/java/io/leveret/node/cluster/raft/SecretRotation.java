@@ -1,0 +1,37 @@
+package io.leveret.node.cluster.raft;
+
+import io.leveret.node.runtime.AtomicFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets a closed store open under a new cluster secret. The id of the Raft group is derived from the secret, and is stored only as the
+ * name of its folder. So one atomic rename makes the change, and the same with the former secret undoes it.
+ */
+public final class SecretRotation {
+    private static final Logger LOG = LoggerFactory.getLogger(SecretRotation.class);
+
+    private SecretRotation() {}
+
+    /** Does nothing if the data fits the secret. The caller holds the lock of the data directory. */
+    public static void adopt(MetadataSettings settings) throws IOException {
+        MemberState state = settings.state();
+        if (state.log() != MemberState.LogState.FOREIGN || state.isResetting()) {
+            return;
+        }
+        Path folder = settings.folder();
+        List<Path> groups = MetadataDirectory.groups(folder);
+        if (groups.size() > 1 || state.forced() != null) {
+            throw new IOException("LEVERET_SECRET_CHANGED: the data in " + folder + " has an unfinished force_boot."
+                    + " Start the node once with its former secret");
+        }
+        Files.move(groups.get(0), settings.group(state.generation()), StandardCopyOption.ATOMIC_MOVE);
+        AtomicFile.fsyncFolder(folder);
+        LOG.warn("the data now belongs to the new cluster secret. Remove LEVERET_SECRET_CHANGED from the settings");
+    }
+}

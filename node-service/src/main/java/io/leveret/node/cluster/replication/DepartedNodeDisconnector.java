@@ -1,0 +1,60 @@
+package io.leveret.node.cluster.replication;
+
+import io.leveret.model.NodeName;
+import io.leveret.node.cluster.metadata.ClusterDelta;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.MetadataListener;
+import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.peer.PeerLink;
+import io.leveret.node.cluster.peer.PeerListener;
+import io.leveret.node.cluster.peer.PeerTransport;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ends the link to a node when the cluster has agreed that the node is gone. Everything that the link carried ends with
+ * it: consumers, sessions of mirrors, questions. A broken connection alone ends nothing, because its node may live on.
+ * Any thread.
+ */
+final class DepartedNodeDisconnector implements MetadataListener, PeerListener {
+    private final MetadataStore store;
+    private final PeerTransport transport;
+
+    private DepartedNodeDisconnector(MetadataStore store, PeerTransport transport) {
+        this.store = store;
+        this.transport = transport;
+    }
+
+    /** Begins to follow the metadata and the links. */
+    static void watch(MetadataStore store, PeerTransport transport) {
+        DepartedNodeDisconnector made = new DepartedNodeDisconnector(store, transport);
+        store.addListener(made);
+        transport.listen(made);
+    }
+
+    @Override
+    public void changed(ClusterDelta delta, ClusterImage image) {
+        Set<NodeName> nodes = delta.isReload() ? image.nodes().keySet() : delta.nodes();
+        for (NodeName each : nodes) {
+            PeerLink link = transport.link(each);
+            if (link != null && hasLeft(image.node(each), link)) {
+                link.close("the cluster has marked the peer as down");
+            }
+        }
+    }
+
+    /** A node that has just started may have a link before the cluster counts its process as up. */
+    private static boolean hasLeft(@Nullable ClusterNode node, PeerLink link) {
+        return node == null || node.boot() > link.peerBoot() || (node.boot() == link.peerBoot() && !node.isLive());
+    }
+
+    /** The metadata tells of no departure when the node was not counted as up. */
+    @Override
+    public void interrupted(PeerLink link) {
+        ClusterNode node = store.cluster().node(link.peer());
+        if (node == null || !node.isLive() || node.boot() != link.peerBoot()) {
+            link.close("the peer is not an active cluster member");
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package io.leveret.node.cluster.replication;
+
+import io.leveret.node.runtime.SerialExecutor;
+
+/**
+ * Runs a task once at the end of the executor's batch, however many inputs of the batch ask for it. Owned by the
+ * executor.
+ */
+final class EndOfBatchTask {
+    private final SerialExecutor executor;
+    private final Runnable task;
+    private final Runnable run = this::run;
+    private boolean isPlanned;
+
+    EndOfBatchTask(SerialExecutor executor, Runnable task) {
+        this.executor = executor;
+        this.task = task;
+    }
+
+    void plan() {
+        if (!isPlanned) {
+            isPlanned = true;
+            executor.atEndOfBatch(run);
+        }
+    }
+
+    private void run() {
+        isPlanned = false;
+        task.run();
+    }
+}

@@ -1,0 +1,84 @@
+package io.leveret.node.cluster.replication;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.NodeRole;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.runtime.SerialExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Proposes to the metadata that this node is up, until the node has applied that itself. Owned by one executor. Bound:
+ * one proposal at a time.
+ */
+final class NodeUpProposer {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeUpProposer.class);
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final MetadataStore store;
+    private final SerialExecutor executor;
+    private final NodeRole role;
+    private final Runnable whenApplied;
+    private StartupReplicaReport arrival = StartupReplicaReport.WHOLE;
+    private boolean isProposing;
+    private boolean isStopped;
+
+    /** @param whenApplied runs on the executor whenever a proposal finds that the node is up */
+    NodeUpProposer(MetadataStore store, SerialExecutor executor, NodeRole role, Runnable whenApplied) {
+        this.store = store;
+        this.executor = executor;
+        this.role = role;
+        this.whenApplied = whenApplied;
+    }
+
+    /** Sets what the proposal says of the replicas. */
+    void tell(StartupReplicaReport told) {
+        arrival = told;
+    }
+
+    /** Whether the image has this node as up, with this boot and this data directory. */
+    boolean isApplied(ClusterImage image) {
+        ClusterNode node = image.node(store.localNode());
+        return node != null
+                && node.isLive()
+                && node.boot() == store.boot()
+                && node.storeId().equals(store.storeId());
+    }
+
+    void propose() {
+        if (isApplied(store.cluster())) {
+            whenApplied.run();
+            return;
+        }
+        if (isProposing || isStopped) {
+            return;
+        }
+        isProposing = true;
+        NodeName self = store.localNode();
+        ClusterNode known = store.cluster().node(self);
+        if (known != null && known.boot() == store.boot()) {
+            LOG.warn("the cluster had marked this node as down; asking to be marked as up again");
+        } else {
+            LOG.info("asking the cluster to mark {} as up (boot {})", self, store.boot());
+        }
+        store.propose(arrival.command(store, role))
+                .whenComplete((outcome, failure) -> executor.execute(this::answered));
+    }
+
+    private void answered() {
+        isProposing = false;
+        if (isApplied(store.cluster())) {
+            whenApplied.run();
+        } else {
+            executor.schedule(this::propose, RETRY_NANOS);
+        }
+    }
+
+    /** The node stops: it is not proposed as up any more. */
+    void stop() {
+        isStopped = true;
+    }
+}

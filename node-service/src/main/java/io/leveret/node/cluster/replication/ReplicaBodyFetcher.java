@@ -1,0 +1,108 @@
+package io.leveret.node.cluster.replication;
+
+import io.leveret.model.NodeName;
+import io.leveret.node.broker.message.CodecException;
+import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.cluster.peer.PeerRequests;
+import io.leveret.node.cluster.peer.PeerResponse;
+import io.leveret.node.cluster.peer.PeerServiceId;
+import io.leveret.node.cluster.peer.PeerTransport;
+import io.leveret.node.cluster.replication.core.MessageCopy;
+import io.leveret.node.cluster.replication.core.ReplicaRecord;
+import io.leveret.node.cluster.replication.core.ReplicaRecordCodec;
+import io.leveret.node.runtime.SerialExecutor;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fetches messages that the local disk can no longer read from other replicas. A question contains the incarnation of
+ * the queue and the message id. The answer is the message as a backfilled record, or empty when that replica does not
+ * have it.
+ */
+final class ReplicaBodyFetcher {
+    private static final long ANSWER_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+
+    private final ReplicaRegistry replicas;
+    private final PeerRequests requests;
+
+    ReplicaBodyFetcher(ReplicaRegistry replicas, PeerTransport transport, SerialExecutor executor) {
+        this.replicas = replicas;
+        this.requests = PeerRequests.register(transport, PeerServiceId.DAMAGED_MESSAGES, executor, this::asked);
+    }
+
+    /**
+     * The result of a search.
+     *
+     * @param copy the message, or null when no asked node sent it
+     * @param isCertain without a copy: whether every asked node has answered that it does not have the message
+     */
+    record FetchResult(@Nullable MessageCopy copy, boolean isCertain) {}
+
+    /** Asks the nodes one after the other. @param then called on any executor */
+    void fetch(long incarnation, MessageId id, List<NodeName> nodes, Consumer<FetchResult> then) {
+        fetch(incarnation, id, nodes, true, then);
+    }
+
+    private void fetch(
+            long incarnation, MessageId id, List<NodeName> nodes, boolean isCertain, Consumer<FetchResult> then) {
+        if (nodes.isEmpty()) {
+            then.accept(new FetchResult(null, isCertain));
+            return;
+        }
+        ByteBuffer question = ByteBuffer.allocate(24)
+                .putLong(incarnation)
+                .putLong(id.epoch())
+                .putLong(id.index())
+                .flip();
+        requests.ask(nodes.get(0), question, ANSWER_NANOS_MAX).thenAccept(answer -> {
+            MessageCopy copy = answer instanceof PeerResponse.Success answered ? read(answered.payload()) : null;
+            if (copy != null && copy.id().equals(id)) {
+                then.accept(new FetchResult(copy, true));
+            } else {
+                boolean isAnswered = answer instanceof PeerResponse.Success;
+                fetch(incarnation, id, nodes.subList(1, nodes.size()), isCertain && isAnswered, then);
+            }
+        });
+    }
+
+    private static @Nullable MessageCopy read(ByteBuffer payload) {
+        if (!payload.hasRemaining()) {
+            return null;
+        }
+        try {
+            return ReplicaRecordCodec.copyOf(ReplicaRecordCodec.decode(payload));
+        } catch (CodecException e) {
+            return null;
+        }
+    }
+
+    private CompletionStage<ByteBuffer> asked(NodeName asker, ByteBuffer question) {
+        LocalReplica replica = replicas.find(question.getLong());
+        MessageId id = new MessageId(question.getLong(), question.getLong());
+        CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
+        if (replica == null) {
+            // The metadata that opens or removes the local replica is on its way: this is no certain answer.
+            answer.completeExceptionally(new IllegalStateException("no replica here now"));
+            return answer;
+        }
+        replica.executor().execute(() -> {
+            LiveMessage entry = replica.state().queue().live().get(id);
+            List<LiveMessage> wanted = entry == null ? List.of() : List.of(entry);
+            replica.disk()
+                    .readCopies(
+                            wanted,
+                            copies -> answer.complete(
+                                    copies.isEmpty()
+                                            ? ByteBuffer.allocate(0)
+                                            : ByteBuffer.wrap(ReplicaRecordCodec.encode(
+                                                    new ReplicaRecord.Backfilled(copies.get(0))))));
+        });
+        return answer;
+    }
+}

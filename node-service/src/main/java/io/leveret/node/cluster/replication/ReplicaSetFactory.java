@@ -1,0 +1,52 @@
+package io.leveret.node.cluster.replication;
+
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.metadata.Replica;
+import io.leveret.node.cluster.replication.core.ReplicaSet;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Converts the placements of one image for the cores: with node numbers instead of names, and the boots of all nodes.
+ */
+final class ReplicaSetFactory {
+    private final ClusterImage image;
+    private final Map<Integer, Long> boots;
+
+    ReplicaSetFactory(ClusterImage image) {
+        this.image = image;
+        Map<Integer, Long> found = new HashMap<>();
+        image.nodes().values().forEach(each -> found.put(each.number(), each.boot()));
+        this.boots = Map.copyOf(found);
+    }
+
+    ReplicaSet of(QueuePlacement placement) {
+        List<ReplicaSet.Replica> replicas = new ArrayList<>();
+        for (Replica each : placement.replicas()) {
+            ClusterNode node = image.node(each.node());
+            if (node != null) {
+                replicas.add(new ReplicaSet.Replica(
+                        node.number(),
+                        node.boot(),
+                        node.isLive(),
+                        each.generation(),
+                        each.isInSync(),
+                        each.isAbandoned()));
+            }
+        }
+        ClusterNode leader = placement.leader() == null ? null : image.node(placement.leader());
+        return new ReplicaSet(
+                placement.incarnation(),
+                placement.epoch(),
+                leader == null ? ReplicaSet.NOBODY : leader.number(),
+                placement.version(),
+                placement.isOpened(),
+                placement.lossyEpoch(),
+                replicas,
+                boots);
+    }
+}

@@ -1,0 +1,19 @@
+package io.leveret.node.cluster.replication.core.copy;
+
+import io.leveret.node.broker.message.MessageId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How far the passive copy of a queue is.
+ *
+ * @param untilMillis it has what was confirmed before this time, and nothing that was settled before; 0: not complete
+ * @param completeTo at that time the active queue ended with this id
+ * @param counts null until the copy is compared
+ * @param fault why the last round has failed for this queue
+ */
+public record CopyProgress(
+        String queue,
+        long untilMillis,
+        MessageId completeTo,
+        QueueCopyResponse.@Nullable QueueStatus counts,
+        @Nullable String fault) {}

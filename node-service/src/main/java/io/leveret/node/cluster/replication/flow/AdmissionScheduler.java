@@ -1,0 +1,186 @@
+package io.leveret.node.cluster.replication.flow;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the publishes that the leaders on this node have accepted and a replica node has not stored yet. Each node,
+ * including this one, has one window for all queues. That bounds the send queues of the links, and the journal buffers at
+ * both ends.
+ *
+ * <p>Waiting queues are served by fair queueing on bytes, so a small publish overtakes a wide fanout of large ones. A full
+ * window delays only the queues that need that node.
+ *
+ * <p>Deterministic and thread-safe. Bound: one request for each queue.
+ */
+public final class AdmissionScheduler {
+    private static final Comparator<Request> ORDER =
+            Comparator.<Request>comparingLong(each -> each.finishTime).thenComparingLong(each -> each.sequence);
+
+    /** The window of one node. */
+    public static final class Window {
+        private long used;
+        private long storedBytes;
+
+        /** Whether a request waits for it, which later ones must not overtake. */
+        private boolean isContended;
+    }
+
+    /** A queue's turn. Once granted, it holds its bytes in all its windows until {@link #finish}. */
+    public static final class Request {
+        private final List<Window> windows;
+        private final long bytes;
+        private final long finishTime;
+        private final long sequence;
+        private final Consumer<Request> onGranted;
+
+        private Request(List<Window> windows, long bytes, long finishTime, long sequence, Consumer<Request> onGranted) {
+            this.windows = windows;
+            this.bytes = bytes;
+            this.finishTime = finishTime;
+            this.sequence = sequence;
+            this.onGranted = onGranted;
+        }
+
+        public long bytes() {
+            return bytes;
+        }
+    }
+
+    private final long windowBytes;
+    private final Map<Integer, Window> byNode = new HashMap<>();
+
+    /** Grouped by their windows, so that a dispatch looks only at the first request of each group. */
+    private final Map<List<Window>, TreeSet<Request>> waiting = new HashMap<>();
+
+    private int waitingCount;
+    private long virtualTime;
+    private long nextSequence;
+
+    public AdmissionScheduler(long windowBytes) {
+        this.windowBytes = windowBytes;
+    }
+
+    public synchronized Window window(int node) {
+        return byNode.computeIfAbsent(node, key -> new Window());
+    }
+
+    /** What a message takes of a window. A larger one passes one at a time, and leaves capacity for small ones. */
+    public long cost(long messageBytes) {
+        return Math.min(messageBytes, windowBytes * 3 / 4);
+    }
+
+    /**
+     * Takes the bytes if nobody waits for these windows. A queue must leave as much free as it holds already, so one whose
+     * mirror is stuck takes about half.
+     */
+    public synchronized boolean tryAcquire(List<Window> windows, long bytes, long heldBytes) {
+        for (int i = 0; i < windows.size(); i++) {
+            Window window = windows.get(i);
+            if (window.isContended || window.used + heldBytes + bytes > windowBytes) {
+                return false;
+            }
+        }
+        acquire(windows, bytes);
+        return true;
+    }
+
+    /** Takes the bytes whether they fit or not. For the holder of a granted request. */
+    public synchronized void acquire(List<Window> windows, long bytes) {
+        for (int i = 0; i < windows.size(); i++) {
+            windows.get(i).used += bytes;
+        }
+    }
+
+    /** The node has stored these bytes. */
+    public synchronized void onStored(Window window, long bytes) {
+        window.storedBytes += bytes;
+        release(window, bytes);
+    }
+
+    /** How much the node has stored so far, or -1 if no request waits for its window. */
+    public synchronized long storedWhileContended(Window window) {
+        return window.isContended ? window.storedBytes : -1;
+    }
+
+    public synchronized void release(Window window, long bytes) {
+        window.used -= bytes;
+        if (window.isContended) {
+            dispatch();
+        }
+    }
+
+    /**
+     * Waits for a turn.
+     *
+     * @param bytes at most the {@link #cost} of the largest message
+     * @param onGranted runs on any thread while the scheduler is locked, so it may only hand the request over
+     */
+    public synchronized Request submit(List<Window> windows, long bytes, Consumer<Request> onGranted) {
+        Request request = new Request(windows, bytes, virtualTime + bytes, nextSequence++, onGranted);
+        waiting.computeIfAbsent(windows, key -> new TreeSet<>(ORDER)).add(request);
+        waitingCount++;
+        dispatch();
+        return request;
+    }
+
+    /** @return false if the request was granted already, and must be finished */
+    public synchronized boolean cancel(Request request) {
+        boolean wasWaiting = remove(request);
+        dispatch();
+        return wasWaiting;
+    }
+
+    /** Returns the bytes of a granted request. */
+    public synchronized void finish(Request request) {
+        acquire(request.windows, -request.bytes);
+        dispatch();
+    }
+
+    private boolean remove(Request request) {
+        TreeSet<Request> group = waiting.get(request.windows);
+        if (group == null || !group.remove(request)) {
+            return false;
+        }
+        waitingCount--;
+        if (group.isEmpty()) {
+            waiting.remove(request.windows);
+        }
+        return true;
+    }
+
+    private void dispatch() {
+        for (Request next = next(); next != null; next = next()) {
+            // As if all waiting queues had been served at the same rate.
+            virtualTime += Math.max(1, next.bytes / waitingCount);
+            remove(next);
+            acquire(next.windows, next.bytes);
+            next.onGranted.accept(next);
+        }
+    }
+
+    /** The earliest request that fits. Those before it mark the windows that they wait for. */
+    private @Nullable Request next() {
+        byNode.values().forEach(each -> each.isContended = false);
+        List<Request> heads = new ArrayList<>(waiting.size());
+        waiting.values().forEach(group -> heads.add(group.first()));
+        heads.sort(ORDER);
+        for (Request head : heads) {
+            boolean fits = true;
+            for (Window window : head.windows) {
+                window.isContended |= window.used + head.bytes > windowBytes;
+                fits &= !window.isContended;
+            }
+            if (fits) {
+                return head;
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,33 @@
+package io.leveret.node.cluster.replication.flow;
+
+import io.leveret.node.broker.message.MessageId;
+import java.util.ArrayDeque;
+
+/** The batches of one queue's events that one replica has not stored yet. Owned by the queue's executor. */
+public final class InFlightBatches {
+    /** @param hasPersistent whether the batch is stored only after an fsync, instead of on receipt */
+    public record Batch(MessageId last, long bytes, boolean hasPersistent) {}
+
+    private final ArrayDeque<Batch> batches = new ArrayDeque<>(1);
+    private long bytes;
+
+    public long bytes() {
+        return bytes;
+    }
+
+    public void add(Batch batch) {
+        batches.add(batch);
+        bytes += batch.bytes();
+    }
+
+    /** Removes the batches that the replica has stored. @return their size */
+    public long acknowledge(MessageId received, MessageId durable) {
+        long before = bytes;
+        for (Batch first = batches.peek();
+                first != null && first.last().compareTo(first.hasPersistent() ? durable : received) <= 0;
+                first = batches.peek()) {
+            bytes -= batches.remove().bytes();
+        }
+        return before - bytes;
+    }
+}

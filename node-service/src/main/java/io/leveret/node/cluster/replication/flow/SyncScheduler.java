@@ -1,0 +1,120 @@
+package io.leveret.node.cluster.replication.flow;
+
+import io.leveret.node.cluster.peer.PeerLink;
+import io.leveret.node.cluster.peer.TrafficClass;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Schedules the disk reads for backfills and merges of all queues on this node. A read needs a {@link Permit}, which it
+ * gets only while its link has credit to spare. The replica that lacks the fewest messages goes first, so queues come into
+ * sync one after the other, and a long backlog does not delay short ones.
+ *
+ * <p>Thread-safe. Bound: {@link #MAX_READS} reads totalling {@link #MAX_BYTES}, or a single larger message.
+ */
+public final class SyncScheduler {
+    /** The priority of a merge. It goes first, and ignores alarms, because its messages exist nowhere else. */
+    public static final long MERGE = -1;
+
+    static final int MAX_READS = 8;
+    static final long MAX_BYTES = 4 << 20;
+
+    private static final Comparator<Permit> ORDER =
+            Comparator.<Permit>comparingLong(each -> each.request.missing()).thenComparingLong(each -> each.sequence);
+
+    /** @param missing how many messages the receiver lacks, or {@link #MERGE} */
+    public record Request(PeerLink link, long missing, long bytes) {}
+
+    /** The memory for one read, until its messages are in the link's outbox. */
+    public final class Permit {
+        private final Request request;
+        private final Consumer<Permit> onGranted;
+        private final long sequence = nextSequence++;
+
+        private Permit(Request request, Consumer<Permit> onGranted) {
+            this.request = request;
+            this.onGranted = onGranted;
+        }
+
+        public long bytes() {
+            return request.bytes();
+        }
+
+        /** Called once. */
+        public void release() {
+            synchronized (SyncScheduler.this) {
+                reads--;
+                bytes -= bytes();
+                dispatch();
+            }
+        }
+    }
+
+    private final Map<PeerLink, TreeSet<Permit>> waiting = new HashMap<>();
+    private long nextSequence;
+    private int reads;
+    private long bytes;
+    private boolean isBackfillPaused;
+
+    /** @param onGranted runs on any thread while the scheduler is locked, so it may only hand the permit over */
+    public synchronized Permit submit(Request request, Consumer<Permit> onGranted) {
+        Permit permit = new Permit(request, onGranted);
+        waiting.computeIfAbsent(request.link(), link -> new TreeSet<>(ORDER)).add(permit);
+        dispatch();
+        return permit;
+    }
+
+    /** Withdraws a permit that still waits. One that was granted reaches its callback as usual. */
+    public synchronized void cancel(Permit permit) {
+        remove(permit);
+        dispatch();
+    }
+
+    private void remove(Permit permit) {
+        waiting.computeIfPresent(permit.request.link(), (link, queue) -> {
+            queue.remove(permit);
+            return queue.isEmpty() ? null : queue;
+        });
+    }
+
+    /** A memory or disk alarm began or ended. */
+    public synchronized void pauseBackfill(boolean isPaused) {
+        isBackfillPaused = isPaused;
+        dispatch();
+    }
+
+    /** Grants what fits. Call it when a link has credit again, or has ended. */
+    public synchronized void dispatch() {
+        for (TreeSet<Permit> queue = next(); queue != null; queue = next()) {
+            Permit first = queue.first();
+            if (reads > 0 && (reads >= MAX_READS || bytes + first.bytes() > MAX_BYTES)) {
+                return;
+            }
+            remove(first);
+            reads++;
+            bytes += first.bytes();
+            first.onGranted.accept(first);
+        }
+    }
+
+    private @Nullable TreeSet<Permit> next() {
+        TreeSet<Permit> best = null;
+        for (TreeSet<Permit> each : waiting.values()) {
+            if (isReady(each.first().request) && (best == null || ORDER.compare(each.first(), best.first()) < 0)) {
+                best = each;
+            }
+        }
+        return best;
+    }
+
+    /** Requests on a closed link are granted, too, so that their owners find that the session is over. */
+    private boolean isReady(Request request) {
+        return !request.link().isOpen()
+                || (request.link().isWritable(TrafficClass.BACKFILL)
+                        && (!isBackfillPaused || request.missing() == MERGE));
+    }
+}

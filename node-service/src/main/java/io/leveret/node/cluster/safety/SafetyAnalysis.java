@@ -1,0 +1,62 @@
+package io.leveret.node.cluster.safety;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.broker.definitions.EffectivePolicy;
+import io.leveret.node.broker.definitions.PolicyMatcherCache;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.placement.PlannedLoads;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/** What holds for the nodes and queues of one image of the metadata. Pure. One thread. */
+public final class SafetyAnalysis {
+    private final ClusterImage image;
+
+    private final PlannedLoads loads;
+    private final PolicyMatcherCache policies = new PolicyMatcherCache();
+
+    public SafetyAnalysis(ClusterImage image) {
+        this.image = image;
+
+        this.loads = new PlannedLoads(image);
+    }
+
+    ClusterImage image() {
+        return image;
+    }
+
+    public PlannedLoads loads() {
+        return loads;
+    }
+
+    /** Matches the queue's name against the policies, so keep the result for further questions. */
+    public QueueCondition of(QueuePlacement queue) {
+        QueueDefinition definition =
+                Objects.requireNonNull(image.definitions().queue(queue.queue()), "the placement is from another image");
+        return new QueueCondition(loads, definition, policy(definition), queue);
+    }
+
+    public EffectivePolicy policy(QueueDefinition queue) {
+        return policies.forQueue(image.definitions(), queue);
+    }
+
+    /** The incomplete queues, by each node whose disk they need. */
+    public Map<NodeName, List<QueueName>> incomplete() {
+        Map<NodeName, List<QueueName>> byNode = new TreeMap<>();
+        if (!image.nodes().values().stream().allMatch(ClusterNode::isLive)) {
+            for (QueuePlacement queue : image.placements().values()) {
+                QueueCondition.messagesOn(image, queue)
+                        .forEach(node -> byNode.computeIfAbsent(node, first -> new ArrayList<>())
+                                .add(queue.queue()));
+            }
+        }
+        return byNode;
+    }
+}

@@ -1,0 +1,133 @@
+package io.leveret.node.config;
+
+import io.leveret.model.UserName;
+import io.leveret.model.Values;
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.PolicyValidation;
+import io.leveret.model.definition.UserDefinition;
+import io.leveret.model.settings.VhostDefaults;
+import io.leveret.node.broker.auth.PasswordHash;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.cluster.metadata.BootstrapDefinitions;
+import io.leveret.node.cluster.metadata.BootstrapUser;
+import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.control.definitions.StartupDefinitions;
+import io.leveret.node.control.spi.VhostInitializer;
+import io.leveret.node.runtime.Randomness;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings for the first start of a cluster and for new vhosts, and the definitions that a node loads at each start.
+ *
+ * @param vhosts the first one is the default one
+ * @param permissions patterns for configure, write and read
+ * @param definitions null: none are loaded
+ */
+public record BootstrapSettings(
+        String clusterName,
+        String user,
+        String password,
+        List<String> tags,
+        List<String> permissions,
+        List<VhostName> vhosts,
+        VhostInitializer newVhosts,
+        @Nullable Path definitions) {
+    private static final int SALT_BYTES = 4;
+    private static final int CLUSTER_ID_BYTES = 16;
+    private static final String QUEUE_TYPE = "LEVERET_DEFAULT_QUEUE_TYPE";
+    private static final String PASSWORD = "LEVERET_DEFAULT_PASS";
+
+    /** @throws ConfigException when a setting is wrong */
+    static BootstrapSettings read(EnvironmentSettings settings, String nodeName) {
+        List<VhostName> vhosts = new ArrayList<>();
+        vhosts.add(new VhostName(settings.text("LEVERET_DEFAULT_VHOST", "/")));
+        settings.words("LEVERET_FURTHER_VHOSTS", "").forEach(each -> vhosts.add(new VhostName(each)));
+        String definitions = settings.given("LEVERET_LOAD_DEFINITIONS");
+        String user = settings.text("LEVERET_DEFAULT_USER", "guest");
+        // A password may begin or end with a space.
+        String password = settings.environment().getOrDefault(PASSWORD, "");
+        if (password.isEmpty() && !user.equals("guest")) {
+            throw new ConfigException("LEVERET_DEFAULT_USER (default_user): " + user
+                    + " needs a password. Set default_pass in rabbitmq.conf, RABBITMQ_DEFAULT_PASS or " + PASSWORD);
+        }
+        return new BootstrapSettings(
+                settings.text("LEVERET_CLUSTER_NAME", nodeName),
+                user,
+                password.isEmpty() ? "guest" : password,
+                settings.words("LEVERET_DEFAULT_USER_TAGS", "administrator"),
+                List.of(
+                        pattern(settings, "LEVERET_DEFAULT_PERMISSION_CONFIGURE"),
+                        pattern(settings, "LEVERET_DEFAULT_PERMISSION_WRITE"),
+                        pattern(settings, "LEVERET_DEFAULT_PERMISSION_READ")),
+                List.copyOf(vhosts),
+                newVhosts(settings),
+                definitions == null ? null : Path.of(definitions).toAbsolutePath());
+    }
+
+    private static VhostInitializer newVhosts(EnvironmentSettings settings) {
+        String type = settings.text(QUEUE_TYPE, "classic");
+        if (!type.equals("classic") && !type.equals("quorum")) {
+            throw new ConfigException(QUEUE_TYPE + ": " + Values.invalid("queue type", type, "classic or quorum"));
+        }
+        try {
+            return new VhostInitializer(
+                    type.equals("quorum") ? type : null,
+                    VhostDefaults.parse(settings.environment().getOrDefault(VhostDefaults.VARIABLE, "")));
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(VhostDefaults.VARIABLE + ": " + e.getMessage());
+        }
+    }
+
+    private static String pattern(EnvironmentSettings settings, String name) {
+        String pattern = settings.text(name, ".*");
+        PolicyValidation.checkPattern(pattern).ifPresent(fault -> {
+            throw new ConfigException(
+                    name + ": '" + pattern + "' is not a regular expression: " + fault.replaceAll("\\s+", " "));
+        });
+        return pattern;
+    }
+
+    /**
+     * The command that forms the cluster, if this is its first start.
+     *
+     * @param loaded its users take the place of the default one. If it has vhosts, only those default ones are made that
+     *     are among them
+     */
+    public ClusterCommand.Form form(@Nullable StartupDefinitions loaded, Randomness randomness) {
+        Set<String> named = loaded == null ? Set.of() : loaded.vhosts();
+        List<VhostName> made = vhosts.stream()
+                .filter(each -> named.isEmpty() || named.contains(each.value()))
+                .toList();
+        byte[] salt = new byte[SALT_BYTES];
+        randomness.fill(salt);
+        byte[] clusterId = new byte[CLUSTER_ID_BYTES];
+        randomness.fill(clusterId);
+        BootstrapUser first = new BootstrapUser(
+                new UserDefinition(new UserName(user), PasswordHash.of(password, salt), PasswordHash.SHA_256, tags),
+                permissions.get(0),
+                permissions.get(1),
+                permissions.get(2));
+        List<DefinitionChange> changes = new ArrayList<>(BootstrapDefinitions.form(
+                        clusterName, clusterId, made, loaded != null && loaded.hasUsers() ? null : first)
+                .changes());
+        for (VhostName each : made) {
+            changes.addAll(newVhosts.changes(each, name -> creates(changes, name), randomness));
+        }
+        return new ClusterCommand.Form(changes);
+    }
+
+    private static boolean creates(List<DefinitionChange> changes, UserName name) {
+        return changes.stream()
+                .anyMatch(each -> each instanceof DefinitionChange.PutUser put
+                        && put.user().name().equals(name));
+    }
+
+    @Override
+    public String toString() {
+        return "FirstStart[user=" + user + ", vhosts=" + vhosts + "]";
+    }
+}

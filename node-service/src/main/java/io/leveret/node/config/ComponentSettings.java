@@ -1,0 +1,242 @@
+package io.leveret.node.config;
+
+import io.leveret.model.MemberAddress;
+import io.leveret.node.amqp.server.AmqpServerConfig;
+import io.leveret.node.clients.ClientProtocol;
+import io.leveret.node.cluster.discovery.Roster;
+import io.leveret.node.cluster.features.FeatureFile;
+import io.leveret.node.cluster.membership.Member;
+import io.leveret.node.cluster.membership.MembershipSettings;
+import io.leveret.node.cluster.metadata.NodeIdentity;
+import io.leveret.node.cluster.peer.PeerConfig;
+import io.leveret.node.cluster.peer.PeerTls;
+import io.leveret.node.cluster.placement.DefaultReplicaSelector;
+import io.leveret.node.cluster.raft.MemberFiles;
+import io.leveret.node.cluster.raft.MetadataDirectory;
+import io.leveret.node.cluster.raft.MetadataSettings;
+import io.leveret.node.cluster.raft.SecretRotation;
+import io.leveret.node.cluster.replication.ReplicationSettings;
+import io.leveret.node.runtime.Randomness;
+import io.leveret.node.runtime.WorkerPool;
+import io.leveret.node.stomp.StompConfig;
+import io.leveret.node.stomp.StompProtocol;
+import io.leveret.node.stomp.WebStompProtocol;
+import io.leveret.node.tls.TlsFiles;
+import io.leveret.node.tls.TlsMaterial;
+import io.leveret.node.upgrade.DataUpgrade;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Derives the settings of a broker's parts from the configuration of its node.
+ *
+ * @param roster the cluster of the node when its broker starts
+ * @param version the version of Leveret
+ * @param tls null: without TLS, or before there is any connection
+ */
+public record ComponentSettings(
+        NodeConfig config,
+        Roster roster,
+        String version,
+        @Nullable TlsMaterial tls) {
+    private static final int CLUSTER_NAME_BYTES = 12;
+
+    /**
+     * The settings for the cluster that a data folder belongs to.
+     *
+     * @throws IOException when its roster is damaged
+     */
+    public static ComponentSettings of(NodeConfig config, Path data, String version, @Nullable TlsMaterial tls)
+            throws IOException {
+        // Whatever opens the data comes here first.
+        new FeatureFile(data).check();
+        Roster roster = MemberFiles.in(data).roster().orElse(new Roster(Roster.NO_ID, config.members()));
+        if (!roster.has(config.nodeName())) {
+            throw new IOException(
+                    "the data in " + data + " does not belong to " + config.nodeName() + ", but to one of "
+                            + roster.names()
+                            + ". Give the node its former name, or an empty data directory");
+        }
+        return new ComponentSettings(config, roster.with(config.self()), version, tls);
+    }
+
+    /** What checks and converts the data folder of a node without a standby. */
+    public static DataUpgrade upgrade(NodeConfig config) {
+        return new DataUpgrade(
+                config.data(),
+                config.members(),
+                (roster, data) -> new ComponentSettings(config, roster, "", null).metadata(data));
+    }
+
+    /** @param handshakes runs TLS handshakes */
+    public AmqpServerConfig amqp(NodeIdentity identity, WorkerPool handshakes) {
+        TlsSettings settings = config.tls();
+        return new AmqpServerConfig(
+                config.amqp().listeners(),
+                config.nodeName().value(),
+                version,
+                config.nodeName() + "/" + identity.boot(),
+                config.limits().channelMax(),
+                (int) config.amqp().heartbeat().toSeconds(),
+                config.amqp().mechanisms(),
+                config.consumerTimeout().toMillis(),
+                config.limits().server(),
+                settings == null || tls == null ? null : settings.on(settings.listeners(), tls, handshakes),
+                config.amqp().proxies());
+    }
+
+    /**
+     * STOMP and Web STOMP, as far as they are enabled.
+     *
+     * @param handshakes runs TLS handshakes
+     * @param load watches the certificate of Web STOMP
+     */
+    public List<ClientProtocol> stomp(WorkerPool handshakes, Function<TlsFiles, TlsMaterial> load) {
+        StompSettings settings = config.stomp();
+        StompConfig common = new StompConfig(
+                settings.isServerHidden() ? null : "Leveret/" + version,
+                settings.defaultLogin(),
+                settings.defaultVhost(),
+                settings.topicExchange(),
+                settings.requeuesByDefault(),
+                settings.loginTimeout(),
+                config.consumerTimeout().toMillis());
+        List<ClientProtocol> protocols = new ArrayList<>();
+        StompSettings.Plain plain = settings.plain();
+        if (plain != null) {
+            TlsSettings ofNode = config.tls();
+            protocols.add(new StompProtocol(
+                    common,
+                    plain.listeners(),
+                    ofNode == null || tls == null ? null : ofNode.on(plain.tlsListeners(), tls, handshakes),
+                    plain.proxies(),
+                    plain.frameBytesMax(),
+                    plain.isImplicitConnect(),
+                    plain.isCertificateLogin()));
+        }
+        StompSettings.Web web = settings.web();
+        if (web != null) {
+            TlsSettings own = web.tls();
+            protocols.add(new WebStompProtocol(
+                    common,
+                    web.listeners(),
+                    own == null ? null : own.on(own.listeners(), load.apply(own.files()), handshakes),
+                    web.proxies(),
+                    web.sockets()));
+        }
+        return protocols;
+    }
+
+    /** @param data the data folder, which is not the configured one when a node has a standby */
+    public MetadataSettings metadata(Path data) {
+        MetadataSettings usual = MetadataSettings.of(
+                config.nodeName(),
+                roster.members().stream()
+                        .map(each -> new MetadataSettings.Voter(each.name(), each.host(), each.raftPort()))
+                        .toList(),
+                config.clusterInterface(),
+                MetadataDirectory.in(data),
+                clusterName("cluster"),
+                config.pauseAfter());
+        return new MetadataSettings(
+                usual.node(),
+                usual.voters(),
+                usual.listenAddress(),
+                usual.folder(),
+                usual.clusterName(),
+                config.electionTimeout(),
+                usual.pauseAfter(),
+                usual.proposalDeadline(),
+                usual.snapshotEntries(),
+                isForCluster() ? tls : null);
+    }
+
+    /** Lets the data open under a new secret, if the operator says that it has changed. The caller holds its lock. */
+    public void adoptSecret(Path data) throws IOException {
+        if (config.isSecretChanged()) {
+            SecretRotation.adopt(metadata(data));
+        }
+    }
+
+    /**
+     * The cluster name is a hash of the secret. So nodes with different secrets never connect, and the name does not
+     * reveal the secret. Raft's name is its password, so Hazelcast has another one.
+     */
+    private String clusterName(String purpose) {
+        byte[] named = ("leveret " + purpose + " " + clusterSecret()).getBytes(StandardCharsets.UTF_8);
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(named);
+            return "leveret-" + HexFormat.of().formatHex(digest, 0, CLUSTER_NAME_BYTES);
+        } catch (NoSuchAlgorithmException every) {
+            throw new IllegalStateException("every Java platform has SHA-256", every);
+        }
+    }
+
+    /** A node that was reset keeps its secret and its address, and its former cluster may still call it. */
+    private String clusterSecret() {
+        return config.secret() + roster.clusterId();
+    }
+
+    private boolean isForCluster() {
+        return config.tls() != null && config.tls().isForCluster();
+    }
+
+    /** @param handshakes runs TLS handshakes */
+    public PeerConfig peers(NodeIdentity identity, WorkerPool handshakes) {
+        return new PeerConfig(
+                config.nodeName(),
+                identity.boot(),
+                new InetSocketAddress(config.clusterInterface(), config.self().linkPort()),
+                clusterSecret().getBytes(StandardCharsets.UTF_8),
+                config.netTickTime().toMillis(),
+                tls == null || !isForCluster() ? null : new PeerTls(tls::context, handshakes));
+    }
+
+    public DefaultReplicaSelector placement(Randomness chance) {
+        return new DefaultReplicaSelector(chance, config.amqp().queueMasterLocator());
+    }
+
+    public MembershipSettings membership(NodeIdentity identity) {
+        MemberAddress self = config.self();
+        Map<String, String> addresses = Map.of(
+                "link", self.host() + ":" + self.linkPort(),
+                "control", self.control(),
+                "amqp", self.host() + ":" + config.amqp().port());
+        return new MembershipSettings(
+                new Member(
+                        config.nodeName(),
+                        identity.storeId(),
+                        identity.boot(),
+                        version,
+                        (int) config.netTickTime().toSeconds(),
+                        addresses),
+                config.clusterInterface(),
+                self.hazelcastPort(),
+                roster.members().stream()
+                        .map(each -> each.host() + ":" + each.hazelcastPort())
+                        .toList(),
+                clusterName("members"));
+    }
+
+    public ReplicationSettings replication() {
+        ReplicationSettings usual = ReplicationSettings.standard();
+        return new ReplicationSettings(
+                config.mirrorDeadline().toNanos(),
+                config.failover().mirrorLag().toNanos(),
+                usual.bodyBytesMax(),
+                usual.tickNanos(),
+                usual.faultPauseNanos(),
+                config.autoDeleteGrace().toNanos(),
+                config.publishDeadline().toNanos());
+    }
+}

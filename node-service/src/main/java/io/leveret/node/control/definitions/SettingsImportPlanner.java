@@ -1,0 +1,170 @@
+package io.leveret.node.control.definitions;
+
+import io.leveret.model.UserName;
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.Creator;
+import io.leveret.model.definition.ParameterDefinition;
+import io.leveret.model.definition.PolicyDefinition;
+import io.leveret.node.bridge.shovel.ShovelReader;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.ReservedNames;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.control.http.Json;
+import io.leveret.node.control.resource.broker.ParameterResource;
+import io.leveret.node.control.resource.broker.PolicyResource;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Plans the parameters and policies of a definitions file. One thread. */
+final class SettingsImportPlanner {
+    private static final String VHOST_LIMITS = "vhost-limits";
+    private static final String VALUE = "value";
+    private static final String AUTHOR = "author";
+    private static final String EXTERNAL_AUTHOR = "external_author";
+
+    private final DefinitionsFile file;
+    private final ImportPlan plan;
+    private final ImportNotes notes;
+    private final FeatureFlags flags;
+    private final Set<VhostName> limited = new HashSet<>();
+
+    SettingsImportPlanner(DefinitionsFile file, ImportPlan plan, ImportNotes notes, FeatureFlags flags) {
+        this.flags = flags;
+        this.file = file;
+        this.plan = plan;
+        this.notes = notes;
+    }
+
+    /** Policies come before queues, so that these begin with their mirrors. */
+    void readBeforeQueues() {
+        plan.readLast(file.entries("global_parameters"), this::globalParameter);
+        plan.readLast(parameters(false), this::parameter);
+        plan.read(file.entries("vhosts"), this::limits);
+        plan.readLast(
+                file.entries("policies"),
+                entry -> plan.add(entry, new DefinitionChange.PutPolicy(policy(entry, entry.json(), false))));
+    }
+
+    /** A shovel would declare a missing queue, with other arguments than those in the file. */
+    void readAfterQueues() {
+        plan.readLast(parameters(true), this::shovel);
+    }
+
+    private List<ImportEntry> parameters(boolean isShovel) {
+        return file.entries("parameters").stream()
+                .filter(each -> each.optional("component").equals(ShovelReader.COMPONENT) == isShovel)
+                .toList();
+    }
+
+    private void globalParameter(ImportEntry entry) {
+        String name = entry.addressableName();
+        if (ReservedNames.hasGlobal(name)) {
+            entry.skip("each cluster keeps its own feature flags and migration");
+        } else {
+            Object value = Json.value(entry.json().path(VALUE));
+            plan.add(entry, new DefinitionChange.PutGlobalParameter(name, Objects.requireNonNullElse(value, "")));
+        }
+    }
+
+    private PolicyDefinition policy(ImportEntry entry, JsonNode json, boolean isOperator) {
+        PolicyDefinition policy =
+                PolicyResource.definition(plan.vhost(entry), entry.addressableName(), json, isOperator);
+        notes.onKeys(entry, policy);
+        return policy;
+    }
+
+    private void parameter(ImportEntry entry) {
+        VhostName vhost = plan.vhost(entry);
+        String component = entry.text("component");
+        JsonNode value = entry.json().path(VALUE);
+        if (component.equals("operator_policy")) {
+            plan.add(entry, new DefinitionChange.PutOperatorPolicy(policy(entry, asObject(value), true)));
+        } else if (component.equals(VHOST_LIMITS)) {
+            limited.add(vhost);
+            plan.add(entry, put(vhost, component, entry.addressableName(), asObject(value)));
+        } else if (ParameterResource.COMPONENTS.contains(component)) {
+            String name = entry.addressableName();
+            Creator author = author(entry, plan.image().parameter(vhost, component, name));
+            plan.add(
+                    entry,
+                    new DefinitionChange.PutParameter(
+                            ParameterResource.definition(vhost, component, name, value, author)));
+            if (author != null && author.hasInternalRights() && plan.image().user(author.name()) == null) {
+                entry.note("it has no rights in this cluster, because its author '" + author + "' is not a user here");
+            }
+        } else {
+            entry.skip("Leveret does not have the plugin for the component '" + component + "'");
+        }
+    }
+
+    /** An import never gives a parameter more rights. A new one that names no author is the operator's. */
+    private @Nullable Creator author(ImportEntry entry, @Nullable ParameterDefinition current) {
+        if (entry.json().hasNonNull(EXTERNAL_AUTHOR)) {
+            return externalAuthor(entry.json().path(EXTERNAL_AUTHOR));
+        }
+        if (entry.json().hasNonNull(AUTHOR)) {
+            return new Creator(new UserName(entry.text(AUTHOR)));
+        }
+        return current == null ? null : current.creator();
+    }
+
+    private Creator externalAuthor(JsonNode author) {
+        if (!flags.isEnabled(Feature.EXTERNAL_AUTHORS)) {
+            throw new IllegalArgumentException(EXTERNAL_AUTHOR + " needs the feature flag "
+                    + Feature.EXTERNAL_AUTHORS.flag() + ". Upgrade all nodes first");
+        }
+        if (!author.path("backend").isString() || !author.path("name").isString()) {
+            throw new IllegalArgumentException(EXTERNAL_AUTHOR + " needs a name and a backend");
+        }
+        Creator.Grant grant = new Creator.Grant(
+                author.path("backend").asString(), texts(author.path("tags")), texts(author.path("scopes")));
+        return new Creator(new UserName(author.path("name").asString()), grant);
+    }
+
+    private static List<String> texts(JsonNode list) {
+        return list.values().stream().map(each -> each.asString("")).toList();
+    }
+
+    /** The limits in a vhost count unless the file has them as a parameter, too. */
+    private void limits(ImportEntry entry) {
+        VhostName vhost = new VhostName(entry.addressableName());
+        JsonNode limits = asObject(entry.json().path("limits"));
+        if (!limits.isEmpty() && !limited.contains(vhost)) {
+            plan.addPart(entry, put(vhost, VHOST_LIMITS, "limits", limits));
+        }
+    }
+
+    private void shovel(ImportEntry entry) {
+        JsonNode value = entry.json().path(VALUE);
+        if (Stream.of("src-protocol", "dest-protocol")
+                .anyMatch(key -> value.path(key).asString("").equals("amqp10"))) {
+            entry.skip("Leveret does not support AMQP 1.0 shovels");
+        } else {
+            parameter(entry);
+            ImportNotes.onShovel(entry, plan.image());
+        }
+    }
+
+    private static DefinitionChange put(VhostName vhost, String component, String name, JsonNode value) {
+        return new DefinitionChange.PutParameter(ParameterResource.definition(vhost, component, name, value, null));
+    }
+
+    /** Some versions write an object as a list of pairs. Other values stay as they are. */
+    static JsonNode asObject(JsonNode value) {
+        if (!value.isArray()
+                || !value.values().stream()
+                        .allMatch(pair -> pair.size() == 2 && pair.path(0).isString())) {
+            return value;
+        }
+        ObjectNode object = Json.MAPPER.createObjectNode();
+        value.forEach(pair -> object.set(pair.path(0).stringValue(), asObject(pair.path(1))));
+        return object;
+    }
+}

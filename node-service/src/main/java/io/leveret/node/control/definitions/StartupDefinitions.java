@@ -1,0 +1,111 @@
+package io.leveret.node.control.definitions;
+
+import io.leveret.model.Causes;
+import io.leveret.model.json.LenientJson;
+import io.leveret.model.json.NotJsonException;
+import io.leveret.node.broker.definitions.Definitions;
+import io.leveret.node.control.http.ControlApiException;
+import io.leveret.node.control.http.Json;
+import io.leveret.node.control.spi.ControlContext;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * The definitions that a node loads each time it starts: a file, or all files {@code *.json} of a folder as if they were
+ * one. Loading adds and replaces objects, and deletes none. The exceptions have no cause, because a node that cannot start
+ * prints the innermost one.
+ */
+public final class StartupDefinitions {
+    private static final Logger LOG = LoggerFactory.getLogger(StartupDefinitions.class);
+    /** The status with which an import stops at a limit of the node. */
+    private static final int LIMIT_REACHED = 400;
+
+    private final Path path;
+    private final DefinitionsFile objects;
+
+    private StartupDefinitions(Path path, DefinitionsFile objects) {
+        this.path = path;
+        this.objects = objects.withoutReservedQueues();
+    }
+
+    /** Reads the file or folder, and changes nothing yet. @throws IOException when it cannot be used; says why */
+    public static StartupDefinitions read(Path path) throws IOException {
+        if (!Files.isDirectory(path)) {
+            return new StartupDefinitions(path, DefinitionsFile.of(json(path)));
+        }
+        List<Path> files;
+        try (Stream<Path> all = Files.list(path)) {
+            files = all.filter(each -> each.toString().endsWith(".json"))
+                    .sorted()
+                    .toList();
+        } catch (IOException e) {
+            throw new IOException("load_definitions: " + Causes.cannotRead(path, e));
+        }
+        if (files.isEmpty()) {
+            // Docker mounts an empty folder in place of a file that is missing.
+            throw new IOException(
+                    path
+                            + ": this is a directory without *.json files. Check load_definitions, and the source of the volume mount");
+        }
+        DefinitionsFile objects = new DefinitionsFile(null);
+        for (Path each : files) {
+            objects.add(each.getFileName() + " ", json(each));
+        }
+        return new StartupDefinitions(path, objects);
+    }
+
+    private static JsonNode json(Path file) throws IOException {
+        try {
+            if (LenientJson.read(Files.readAllBytes(file)) instanceof Map<?, ?> object) {
+                return Json.MAPPER.valueToTree(object);
+            }
+        } catch (NotJsonException e) {
+            throw new IOException(file + ": " + e.getMessage());
+        } catch (IOException e) {
+            throw new IOException("load_definitions: " + Causes.cannotRead(file, e));
+        }
+        throw new IOException(file + ": a definitions file must be one JSON object, as export_definitions writes it");
+    }
+
+    /** Whether the definitions say who may log in. */
+    public boolean hasUsers() {
+        return !objects.entries("users").isEmpty();
+    }
+
+    /** The names of the vhosts. */
+    public Set<String> vhosts() {
+        return objects.entries("vhosts").stream()
+                .map(each -> each.optional("name"))
+                .collect(Collectors.toSet());
+    }
+
+    /** Adds the objects, and logs the report. Blocks until they are there. @throws IOException names all refused ones */
+    public void load(ControlContext scope) throws IOException {
+        try {
+            DefinitionsImport planned = DefinitionsImport.plan(scope, objects, null);
+            if (planned.isRefused()) {
+                throw new IOException(
+                        path + ": " + String.join("; ", planned.report().faults()));
+            }
+            planned.apply(Definitions.BY_ITSELF).log(path.toString());
+        } catch (ControlApiException e) {
+            if (e.status() != LIMIT_REACHED) {
+                throw new IOException(path + ": " + e.reason());
+            }
+            // Only a node that runs lets an operator make room.
+            LOG.error("import of definitions from {} is incomplete: {}", path, e.reason());
+        }
+        if (!hasUsers()) {
+            LOG.info("{} has no users, so the first start of the cluster creates the default user", path);
+        }
+    }
+}

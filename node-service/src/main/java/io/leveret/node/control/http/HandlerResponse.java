@@ -1,0 +1,27 @@
+package io.leveret.node.control.http;
+
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The answer to a request.
+ *
+ * @param body an object that is written as JSON; null for no body
+ */
+public record HandlerResponse(int status, @Nullable Object body, Map<String, String> headers) {
+    private static final HandlerResponse CREATED = new HandlerResponse(201, null, Map.of());
+    private static final HandlerResponse DONE = new HandlerResponse(204, null, Map.of());
+
+    public static HandlerResponse of(Object body) {
+        return new HandlerResponse(200, body, Map.of());
+    }
+
+    /** The answer after a successful change or deletion. */
+    public static HandlerResponse done() {
+        return DONE;
+    }
+
+    public static HandlerResponse createdOrDone(boolean isCreated) {
+        return isCreated ? CREATED : DONE;
+    }
+}

@@ -1,0 +1,88 @@
+package io.leveret.node.control.http;
+
+import io.leveret.model.Causes;
+import io.leveret.model.MemberAddress;
+import io.leveret.model.NodeName;
+import io.leveret.model.control.ControlRequest;
+import io.leveret.model.control.ControlSignature;
+import io.leveret.model.control.HttpTransport;
+import io.leveret.model.control.SignedClient;
+import io.leveret.model.timeline.TimelineEntry;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.Randomness;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Sends requests to the control APIs of the other nodes. Any thread. */
+public final class PeerControlClient {
+    private static final Duration CONNECT = Duration.ofSeconds(2);
+    private static final Duration ANSWER = Duration.ofSeconds(15);
+
+    /** The timeline has a forwarded request from the node that got it first. */
+    private static final Map<String, String> FROM_NODE = Map.of(TimelineEntry.VIA_HEADER, TimelineEntry.Author.NODE);
+
+    private final SignedClient client;
+    private final Duration timeout;
+    private final HttpTransport transport = new HttpTransport(CONNECT);
+
+    public PeerControlClient(
+            ControlSignature signature, NodeClock clock, Randomness randomness, boolean isTlsRequired) {
+        this(signature, clock, randomness, isTlsRequired, ANSWER);
+    }
+
+    PeerControlClient(
+            ControlSignature signature,
+            NodeClock clock,
+            Randomness randomness,
+            boolean isTlsRequired,
+            Duration timeout) {
+        this.timeout = timeout;
+        this.client = new SignedClient(signature, clock::currentTimeMillis, randomness::fill, isTlsRequired);
+    }
+
+    /** The answer of another node. @param isTls whether it came over TLS */
+    public record PeerControlResponse(int status, byte[] body, boolean isTls) {}
+
+    /** @param path the encoded path after {@code /control}, with its query */
+    public CompletionStage<PeerControlResponse> ask(
+            ClusterImage image, NodeName node, String method, String path, byte[] body) {
+        MemberAddress address = image.addresses().get(node);
+        if (address == null) {
+            return CompletableFuture.failedFuture(
+                    new IllegalStateException("the address of node " + node + " is unknown"));
+        }
+        return send(node.value(), address.control(), method, path, body);
+    }
+
+    /** @param address as host:port */
+    public CompletionStage<PeerControlResponse> ask(String address, String method, String path, byte[] body) {
+        return send(address, address, method, path, body);
+    }
+
+    private CompletionStage<PeerControlResponse> send(
+            String target, String address, String method, String path, byte[] body) {
+        return client.sendAsync(
+                        ControlRequest.of(address, method, "/control" + path, body, timeout)
+                                .withHeaders(FROM_NODE),
+                        transport)
+                .thenApply(response -> new PeerControlResponse(
+                        response.status(),
+                        response.body(),
+                        "https".equals(response.uri().getScheme())))
+                .exceptionallyCompose(thrown -> CompletableFuture.failedFuture(named(target, Causes.unwrap(thrown))));
+    }
+
+    /** Adds the target to a network failure. A {@link ConnectException} stays one, because it proves that nothing was sent. */
+    private Throwable named(String target, Throwable cause) {
+        if (!(cause instanceof IOException)) {
+            return cause;
+        }
+        String text = Causes.requestFailed(target, timeout, cause);
+        return cause instanceof ConnectException ? new ConnectException(text) : new IOException(text);
+    }
+}

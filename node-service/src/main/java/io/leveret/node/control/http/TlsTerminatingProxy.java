@@ -1,0 +1,137 @@
+package io.leveret.node.control.http;
+
+import io.leveret.node.runtime.EventLoops;
+import io.leveret.node.runtime.FaultHandler;
+import io.leveret.node.runtime.ListenException;
+import io.leveret.node.tls.TlsMaterial;
+import io.leveret.node.tls.TlsProtocols;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.ssl.SslHandler;
+import java.net.InetSocketAddress;
+import java.util.List;
+import javax.net.ssl.SSLEngine;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets the control port speak TLS and plain HTTP, because balancers' probes and the last release know only the latter.
+ * Tomcat speaks one of them on a port, so this terminates TLS and relays to a {@link ControlServer} on loopback, which also
+ * ends idle connections. It has an event loop of its own. Bound: {@link #SOCKETS_MAX} connections, each with one write buffer.
+ */
+public final class TlsTerminatingProxy implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(TlsTerminatingProxy.class);
+    /** Each takes three file descriptors. */
+    private static final int SOCKETS_MAX = 250;
+
+    private static final int HANDSHAKE_RECORD = 22;
+
+    private final InetSocketAddress server;
+    private final TlsMaterial tls;
+    private final EventLoops loop;
+    private int sockets;
+
+    /** @throws IllegalStateException when the port is taken */
+    public TlsTerminatingProxy(
+            InetSocketAddress address, InetSocketAddress server, TlsMaterial tls, FaultHandler faults) {
+        this.server = server;
+        this.tls = tls;
+        this.loop = new EventLoops(1, faults);
+        ChannelFuture bound = new ServerBootstrap()
+                .group(loop.group())
+                .channel(EventLoops.serverChannelType())
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .childOption(ChannelOption.AUTO_READ, false)
+                .childHandler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel client) {
+                        accepted(client);
+                    }
+                })
+                .bind(address)
+                .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            loop.close();
+            throw new ListenException("control", address, bound.cause());
+        }
+    }
+
+    private void accepted(Channel client) {
+        Channel listener = client.parent();
+        // Further clients wait in the kernel.
+        listener.config().setAutoRead(++sockets < SOCKETS_MAX);
+        client.closeFuture().addListener(closed -> listener.config().setAutoRead(--sockets < SOCKETS_MAX));
+        ChannelFuture inner = new Bootstrap()
+                .group(client.eventLoop())
+                .channel(EventLoops.clientChannelType())
+                .handler(new Relay(client))
+                .connect(server);
+        client.pipeline().addLast(new TlsDetector(), new Relay(inner.channel()));
+        inner.addListener(connected -> {
+            if (connected.isSuccess()) {
+                client.config().setAutoRead(true);
+            } else {
+                client.close();
+            }
+        });
+    }
+
+    private final class TlsDetector extends ByteToMessageDecoder {
+        @Override
+        protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+            if (in.getByte(in.readerIndex()) == HANDSHAKE_RECORD) {
+                SSLEngine engine = tls.context().createSSLEngine();
+                engine.setUseClientMode(false);
+                TlsProtocols.restrict(engine);
+                context.pipeline().replace(this, "tls", new SslHandler(engine));
+            } else {
+                context.pipeline().remove(this);
+            }
+        }
+    }
+
+    /** Passes what one socket reads to the other, no faster than that takes it. */
+    private static final class Relay extends ChannelInboundHandlerAdapter {
+        private final Channel other;
+
+        Relay(Channel other) {
+            this.other = other;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object bytes) {
+            other.writeAndFlush(bytes);
+        }
+
+        @Override
+        public void channelWritabilityChanged(ChannelHandlerContext context) {
+            other.config().setAutoRead(context.channel().isWritable());
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            other.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            LOG.debug("control connection from {} ended", context.channel().remoteAddress(), cause);
+            context.close();
+        }
+    }
+
+    @Override
+    public void close() {
+        loop.close();
+    }
+}

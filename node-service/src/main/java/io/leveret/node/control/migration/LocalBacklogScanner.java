@@ -1,0 +1,74 @@
+package io.leveret.node.control.migration;
+
+import io.leveret.model.QueueName;
+import io.leveret.model.definition.QueueKind;
+import io.leveret.model.view.ConnectionView;
+import io.leveret.model.view.MigrationView.RemainingClient;
+import io.leveret.model.view.QueueFigures;
+import io.leveret.node.bridge.migration.MigrationException;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.control.migration.MigrationBacklog.QueueBacklog;
+import io.leveret.node.control.view.ClusterView;
+import io.leveret.node.metrics.NodeReport;
+import io.leveret.node.metrics.NodeReport.Part;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Finds what is left in this cluster, on the way back. */
+final class LocalBacklogScanner {
+    private LocalBacklogScanner() {}
+
+    /** @throws MigrationException if a node does not answer, because it may have clients */
+    static MigrationBacklog find(ClusterView cluster) throws MigrationException {
+        ClusterImage image = cluster.image();
+        List<NodeReport> reports = cluster.reports(Set.of(Part.QUEUES, Part.CONNECTIONS), ClusterView.Selection.ALL);
+        List<String> silent = image.nodes().values().stream()
+                .filter(ClusterNode::isLive)
+                .map(node -> node.name().value())
+                .filter(name ->
+                        reports.stream().noneMatch(report -> report.node().equals(name)))
+                .toList();
+        if (!silent.isEmpty()) {
+            throw new MigrationException("request to " + String.join(", ", silent)
+                    + " failed or timed out. See 'leveretctl cluster_status'");
+        }
+        Map<QueueName, QueueFigures> figures = new HashMap<>();
+        List<RemainingClient> clients = new ArrayList<>();
+        for (NodeReport report : reports) {
+            Objects.requireNonNull(report.queues())
+                    .forEach(each -> figures.put(QueueName.of(each.vhost(), each.name()), each.figures()));
+            Objects.requireNonNull(report.connections()).forEach(each -> clients.add(client(each)));
+        }
+        List<QueueBacklog> queues = image.definitions().vhosts().keySet().stream()
+                .flatMap(vhost -> image.definitions().allQueues(vhost).values().stream())
+                .filter(each -> !each.isExclusive() && QueueKind.of(each.name()) != QueueKind.STANDBY)
+                .map(each -> left(each.name(), figures.get(each.name())))
+                .toList();
+        return new MigrationBacklog(queues, clients);
+    }
+
+    private static QueueBacklog left(QueueName queue, @Nullable QueueFigures figures) {
+        if (figures == null) {
+            return QueueBacklog.unknown(queue.vhost().value(), queue.value(), "its leader is down or did not respond");
+        }
+        var rate = figures.messagesRate();
+        return new QueueBacklog(
+                queue.vhost().value(), queue.value(), figures.messages(), rate == null ? 0 : rate.rate(), null);
+    }
+
+    private static RemainingClient client(ConnectionView connection) {
+        Map<String, Object> properties = connection.clientProperties();
+        return new RemainingClient(
+                String.valueOf(properties.getOrDefault("connection_name", properties.getOrDefault("product", ""))),
+                connection.peerHost() + ":" + connection.peerPort(),
+                connection.user(),
+                connection.vhost(),
+                connection.protocol());
+    }
+}

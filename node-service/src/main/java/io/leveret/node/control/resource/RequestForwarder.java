@@ -1,0 +1,86 @@
+package io.leveret.node.control.resource;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.control.http.ControlApiException;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.HandlerResponse;
+import io.leveret.node.control.view.ClusterView;
+import java.util.List;
+import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
+
+/** Finds the node that must do an action, and hands the request to it. The caller has checked the user's permissions. */
+public final class RequestForwarder {
+    private final ClusterView cluster;
+    private final ClusterImage image;
+
+    public RequestForwarder(ClusterView cluster) {
+        this.cluster = cluster;
+        this.image = cluster.image();
+    }
+
+    public ClusterImage image() {
+        return image;
+    }
+
+    /** The member of this name. The request is refused unless it runs. */
+    public NodeName running(String name) {
+        NodeName node = image.nodes().keySet().stream()
+                .filter(each -> each.value().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new ControlApiException(
+                        404,
+                        "not_found",
+                        "node '" + name + "' not found in the cluster. Its nodes are "
+                                + image.nodes().keySet()));
+        if (!image.isLive(node)) {
+            throw ControlApiException.badRequest(node + " is down. Start it first");
+        }
+        return node;
+    }
+
+    /** The running members besides this node. */
+    public List<NodeName> others() {
+        return image.liveBesides(cluster.scope().store().localNode());
+    }
+
+    private boolean isSelf(NodeName node) {
+        return node.equals(cluster.scope().store().localNode());
+    }
+
+    public QueuePlacement queue(QueueName name) {
+        QueuePlacement queue = image.placement(name);
+        if (queue == null) {
+            throw new ControlApiException(404, "not_found", "queue " + name + " not found");
+        }
+        return queue;
+    }
+
+    public NodeName leader(QueuePlacement queue) {
+        NodeName leader = queue.leader();
+        if (leader == null || !image.isLive(leader)) {
+            throw ControlApiException.badRequest(
+                    "queue " + queue.queue() + " has no leader. Start one of " + queue.nodes() + " first");
+        }
+        return leader;
+    }
+
+    /** Answers here if this is the node. Else that node gets the request's method and body for the path. */
+    public HandlerResponse at(NodeName node, ControlRequest request, String path, Supplier<HandlerResponse> here) {
+        if (isSelf(node)) {
+            return here.get();
+        }
+        HandlerResponse answer = cluster.forward(node, request.method(), path, request.body());
+        if (answer.body() instanceof JsonNode body
+                && body.path("error")
+                        .asString("")
+                        .equals(ControlApiException.notFound().error())) {
+            throw ControlApiException.badRequest(
+                    node + " runs an older release, which does not support this operation. Upgrade it first");
+        }
+        return answer;
+    }
+}

@@ -1,0 +1,207 @@
+package io.leveret.node.control.resource.access;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.VhostName;
+import io.leveret.model.control.AuthenticatedUser;
+import io.leveret.model.control.Credentials;
+import io.leveret.model.definition.UserDefinition;
+import io.leveret.model.view.AuthBackendView;
+import io.leveret.node.broker.auth.Authenticator;
+import io.leveret.node.broker.auth.BackendUnavailableException;
+import io.leveret.node.broker.auth.ChainLink;
+import io.leveret.node.broker.auth.Login;
+import io.leveret.node.broker.auth.LoginAttempts;
+import io.leveret.node.broker.auth.LoginChain.Attempt;
+import io.leveret.node.broker.auth.PasswordHash;
+import io.leveret.node.broker.auth.PermissionChecker;
+import io.leveret.node.broker.auth.ResilientAuthBackend;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.control.http.Await;
+import io.leveret.node.control.http.ControlApiException;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.HandlerResponse;
+import io.leveret.node.control.http.Json;
+import io.leveret.node.control.http.Routes;
+import io.leveret.node.control.http.Tickets.Ticket;
+import io.leveret.node.control.resource.ResourceContext;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Logins to the HTTP API and the management UI, and the state of the authentication backends. */
+public final class AuthenticationResource {
+    private static final int SALT_BYTES = 4;
+    private static final int NOT_FOUND = 404;
+
+    private final ResourceContext resources;
+
+    public AuthenticationResource(ResourceContext resources) {
+        this.resources = resources;
+    }
+
+    public void addTo(Routes routes) {
+        routes.add("POST", "authenticate", this::authenticate)
+                .add("GET", "users/{user}/rights", this::ofInternalUser)
+                .addForOperator("POST", "explain-login", this::explain)
+                .add("GET", "auth-chain", this::chain)
+                .add("GET", "auth-backends", request -> HandlerResponse.of(backendsOfAllNodes()))
+                .add("GET", "node/auth-backends", request -> HandlerResponse.of(backendsHere()));
+    }
+
+    private Authenticator authenticator() {
+        return resources.scope().authenticator();
+    }
+
+    private HandlerResponse authenticate(ControlRequest request) {
+        Credentials credentials = request.json(Credentials.class);
+        String with = request.query().getOrDefault("with", "");
+        if (with.equals("ticket")) {
+            return renew(resources.tickets().open(credentials.password()), address(credentials.peerHost()));
+        }
+        Predicate<ChainLink> isTried = switch (with) {
+            case "password" -> link -> true;
+            case "token" -> ChainLink::takesTokens;
+            // An older admin would go on with the name, which means the internal user.
+            default -> ChainLink.INTERNAL::equals;
+        };
+        Attempt attempt = attempt(credentials);
+        Login login = Await.<@Nullable Login>result(authenticator().logIn(attempt, isTried));
+        // The operator checks a password for another client. All others log in.
+        if (!request.query().containsKey("by")) {
+            String user = login == null ? attempt.user() : login.user().value();
+            authenticator().attempts().count(LoginAttempts.HTTP, attempt.from(), user, login != null);
+        }
+        return accepted(login, credentials.password());
+    }
+
+    /** A session lasts as long as its token, or as its backend accepts the password. */
+    private HandlerResponse renew(Ticket ticket, InetAddress from) {
+        Login login = ticket.login();
+        String password = ticket.password();
+        boolean isValidToken = login.link().takesTokens() && !authenticator().isExpired(login);
+        if (password == null && !isValidToken) {
+            throw ControlApiException.loginFailed();
+        }
+        // Other nodes may have the entry already, or still. So this one neither allows the login nor ends it.
+        if (!authenticator().chain().contains(login.link())) {
+            throw new BackendUnavailableException(
+                    login.link().toString(),
+                    "it is not in auth_backends on every node. If it has been removed, log in again");
+        }
+        if (password == null) {
+            return accepted(login, null);
+        }
+        Attempt attempt = new Attempt(login.user().value(), password.getBytes(StandardCharsets.UTF_8), from);
+        return accepted(Await.<@Nullable Login>result(authenticator().logIn(attempt, login.link()::equals)), password);
+    }
+
+    private HandlerResponse accepted(@Nullable Login login, @Nullable String password) {
+        if (login == null) {
+            throw ControlApiException.loginFailed();
+        }
+        DefinitionsImage image = resources.scope().store().image();
+        if (login.hasInternalRights() && image.user(login.user()) == null) {
+            throw ControlApiException.loginFailed();
+        }
+        return HandlerResponse.of(view(new Ticket(login, login.link().takesTokens() ? null : password), image));
+    }
+
+    private HandlerResponse ofInternalUser(ControlRequest request) {
+        Login login = new Login(UserResource.name(request.part("user")));
+        DefinitionsImage image = resources.cluster().image().definitions();
+        if (image.user(login.user()) == null) {
+            throw ControlApiException.notFound();
+        }
+        return HandlerResponse.of(view(new Ticket(login, null), image));
+    }
+
+    private AuthenticatedUser view(Ticket ticket, DefinitionsImage image) {
+        Login login = ticket.login();
+        PermissionChecker rights = resources.rightsOf(login);
+        List<String> tags = rights.tags();
+        UserDefinition user = login.isInternal() ? image.user(login.user()) : null;
+        String password = user == null ? "" : user.passwordHash() + "\n" + user.hashingAlgorithm();
+        return new AuthenticatedUser(
+                login.user().value(),
+                tags,
+                rights.enterable(image.vhosts().keySet()).stream()
+                        .map(VhostName::value)
+                        .toList(),
+                // A digest, because it says nothing about the password's hash.
+                PasswordHash.of(password + "\n" + String.join("\n", tags), new byte[SALT_BYTES]),
+                login.isInternal()
+                        ? null
+                        : new AuthenticatedUser.External(
+                                login.link().toString(),
+                                resources.tickets().seal(ticket),
+                                login.expires() ? Long.valueOf(login.account().expiresAtMillis()) : null));
+    }
+
+    private HandlerResponse explain(ControlRequest request) {
+        Attempt attempt = attempt(request.json(Credentials.class));
+        return HandlerResponse.of(new LoginExplainer(resources.scope(), request.query()).explain(attempt));
+    }
+
+    private static Attempt attempt(Credentials credentials) {
+        return new Attempt(
+                credentials.username(),
+                credentials.password().getBytes(StandardCharsets.UTF_8),
+                address(credentials.peerHost()));
+    }
+
+    private static InetAddress address(String host) {
+        // Only literal addresses are accepted. Looking up a name would take time, and its owner could forge the answer.
+        if (!host.matches("[0-9.]+|\\[?[0-9a-fA-F:.%]*:[0-9a-zA-Z:.%]*\\]?")) {
+            throw ControlApiException.badRequest("peer_host is not an IP address: " + host);
+        }
+        try {
+            return InetAddress.getByName(host);
+        } catch (UnknownHostException e) {
+            throw ControlApiException.badRequest("peer_host is not an IP address: " + host);
+        }
+    }
+
+    private HandlerResponse chain(ControlRequest request) {
+        return HandlerResponse.of(
+                authenticator().chain().stream().map(ChainLink::toString).toList());
+    }
+
+    private List<AuthBackendView> backendsHere() {
+        String node = resources.scope().store().localNode().value();
+        List<ResilientAuthBackend> backends = authenticator().externalBackends();
+        Await.result(CompletableFuture.allOf(backends.stream()
+                .map(each -> each.probe().toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new)));
+        return backends.stream()
+                .map(each -> new AuthBackendView(node, each.name(), each.fault()))
+                .toList();
+    }
+
+    private List<AuthBackendView> backendsOfAllNodes() {
+        ClusterImage image = resources.scope().store().cluster();
+        List<CompletionStage<List<AuthBackendView>>> others =
+                image.liveBesides(resources.scope().store().localNode()).stream()
+                        .map(node -> backendsOf(node, image))
+                        .toList();
+        List<AuthBackendView> all = new ArrayList<>(backendsHere());
+        others.forEach(each -> all.addAll(Await.result(each)));
+        return all;
+    }
+
+    private CompletionStage<List<AuthBackendView>> backendsOf(NodeName node, ClusterImage image) {
+        return resources
+                .peers()
+                .ask(image, node, "GET", "/node/auth-backends", new byte[0])
+                .thenApply(answer -> answer.status() == NOT_FOUND // an older release has none
+                        ? List.<AuthBackendView>of()
+                        : List.of(Json.convert(Json.parse(answer.body()), AuthBackendView[].class)))
+                .exceptionally(thrown -> List.of(new AuthBackendView(node.value(), null, "the node did not answer")));
+    }
+}

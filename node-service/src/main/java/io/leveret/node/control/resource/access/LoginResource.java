@@ -1,0 +1,74 @@
+package io.leveret.node.control.resource.access;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.PercentEncoding;
+import io.leveret.model.view.LoginAttemptsView;
+import io.leveret.node.broker.auth.LoginAttempts;
+import io.leveret.node.control.http.ControlApiException;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.HandlerResponse;
+import io.leveret.node.control.http.Routes;
+import io.leveret.node.control.resource.ResourceContext;
+import io.leveret.node.control.spi.ControlContext;
+import java.util.List;
+import java.util.function.Function;
+
+/** The login attempts at each node. */
+public final class LoginResource {
+    private final ResourceContext resources;
+
+    public LoginResource(ResourceContext resources) {
+        this.resources = resources;
+    }
+
+    public void addTo(Routes routes) {
+        routes.add("GET", "auth/attempts/{node}", request -> at(request, "", list(LoginAttempts::protocols)))
+                .add(
+                        "GET",
+                        "auth/attempts/{node}/source",
+                        request -> at(request, "/source", list(LoginAttempts::sources)))
+                .add("DELETE", "auth/attempts/{node}", request -> at(request, "", LoginResource::reset))
+                .addForOperator("PUT", "node/login-sources", request -> trackSources(true))
+                .addForOperator("DELETE", "node/login-sources", request -> trackSources(false));
+    }
+
+    private HandlerResponse trackSources(boolean isOn) {
+        resources.scope().authenticator().attempts().trackSources(isOn);
+        return HandlerResponse.done();
+    }
+
+    private static Function<LoginAttempts, HandlerResponse> list(
+            Function<LoginAttempts, List<LoginAttempts.Row>> rows) {
+        return attempts -> HandlerResponse.of(
+                rows.apply(attempts).stream().map(LoginResource::view).toList());
+    }
+
+    private static HandlerResponse reset(LoginAttempts attempts) {
+        attempts.reset();
+        return HandlerResponse.done();
+    }
+
+    /** Answers for this node, or forwards the request to the node that it names. */
+    private HandlerResponse at(ControlRequest request, String what, Function<LoginAttempts, HandlerResponse> here) {
+        NodeName node = new NodeName(request.part("node"));
+        ControlContext scope = resources.scope();
+        if (node.equals(scope.store().localNode())) {
+            return here.apply(scope.authenticator().attempts());
+        }
+        if (!scope.store().cluster().isLive(node)) {
+            throw ControlApiException.notFound();
+        }
+        String path = PercentEncoding.path("auth", "attempts", node.value()) + what;
+        return resources.cluster().forward(node, request.method(), path, new byte[0]);
+    }
+
+    private static LoginAttemptsView view(LoginAttempts.Row row) {
+        return new LoginAttemptsView(
+                row.address(),
+                row.user(),
+                row.protocol(),
+                row.succeeded() + row.failed(),
+                row.failed(),
+                row.succeeded());
+    }
+}

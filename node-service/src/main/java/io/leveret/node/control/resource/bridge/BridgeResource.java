@@ -1,0 +1,43 @@
+package io.leveret.node.control.resource.bridge;
+
+import io.leveret.model.view.BridgeSummary;
+import io.leveret.node.bridge.BridgeManager;
+import io.leveret.node.control.http.HandlerResponse;
+import io.leveret.node.control.http.Routes;
+import io.leveret.node.control.resource.ResourceContext;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** How many shovels, federation links and migration bridges are down or blocked. */
+public final class BridgeResource {
+    private final ResourceContext resources;
+
+    public BridgeResource(ResourceContext resources) {
+        this.resources = resources;
+    }
+
+    public void addTo(Routes routes) {
+        routes.add("GET", "bridges", request -> HandlerResponse.of(all()))
+                .add(
+                        "GET",
+                        "node/bridges",
+                        request ->
+                                HandlerResponse.of(resources.scope().bridges().summaries()));
+    }
+
+    private Collection<BridgeSummary> all() {
+        BridgeManager bridges = resources.scope().bridges();
+        // The overview asks, which a silent node should not delay in a cluster without bridges.
+        List<BridgeSummary> all = new ArrayList<>(
+                bridges.areAnyPlanned()
+                        ? resources.cluster().ofAllNodes(bridges.summaries(), "/node/bridges", BridgeSummary.class)
+                        : bridges.summaries());
+        bridges.unplanned().forEach(kind -> all.add(new BridgeSummary(kind.word(), 1, 1, 0)));
+        Map<String, BridgeSummary> byKind = new LinkedHashMap<>();
+        all.forEach(each -> byKind.merge(each.kind(), each, BridgeSummary::plus));
+        return byKind.values();
+    }
+}

@@ -1,0 +1,66 @@
+package io.leveret.node.control.resource.bridge;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.PercentEncoding;
+import io.leveret.model.VhostName;
+import io.leveret.node.bridge.BridgeManager;
+import io.leveret.node.bridge.shovel.ShovelPlanner;
+import io.leveret.node.bridge.shovel.StaticShovelPlanner;
+import io.leveret.node.control.http.Await;
+import io.leveret.node.control.http.ControlApiException;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.HandlerResponse;
+import io.leveret.node.control.http.Routes;
+import io.leveret.node.control.resource.ResourceContext;
+
+/** The states of the shovels. The definition of a dynamic one is a parameter of the component {@code shovel}. */
+public final class ShovelResource {
+    private final ResourceContext resources;
+    private final ShovelList shovels;
+
+    public ShovelResource(ResourceContext resources) {
+        this.resources = resources;
+        this.shovels = new ShovelList(resources);
+    }
+
+    public void addTo(Routes routes) {
+        routes.add("GET", "shovels", request -> HandlerResponse.of(shovels.all(vhost -> true)))
+                .add("GET", "shovels/{vhost}", this::ofVhost)
+                .add("GET", "node/shovels", request -> HandlerResponse.of(shovels.here()))
+                .add("POST", "shovels/{vhost}/{shovel}/restart", this::restart);
+    }
+
+    private BridgeManager bridges() {
+        return resources.scope().bridges();
+    }
+
+    private HandlerResponse ofVhost(ControlRequest request) {
+        VhostName vhost = request.vhost();
+        resources.imageWith(vhost);
+        return HandlerResponse.of(shovels.all(vhost::equals));
+    }
+
+    private HandlerResponse restart(ControlRequest request) {
+        VhostName vhost = request.vhost();
+        String name = request.part("shovel");
+        String dynamic = ShovelPlanner.task(vhost, name);
+        String task = bridges().owner(dynamic) == null ? StaticShovelPlanner.task(vhost, name) : dynamic;
+        NodeName owner = bridges().owner(task);
+        if (owner == null) {
+            throw ControlApiException.notFound();
+        }
+        if (!owner.equals(resources.scope().store().localNode())) {
+            return resources
+                    .cluster()
+                    .forward(
+                            owner,
+                            "POST",
+                            PercentEncoding.path("shovels", vhost.value(), name, "restart"),
+                            new byte[0]);
+        }
+        if (!Await.result(bridges().restart(task))) {
+            throw ControlApiException.notFound();
+        }
+        return HandlerResponse.done();
+    }
+}

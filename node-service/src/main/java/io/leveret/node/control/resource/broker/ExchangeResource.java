@@ -1,0 +1,389 @@
+package io.leveret.node.control.resource.broker;
+
+import io.leveret.model.ExchangeName;
+import io.leveret.model.QueueName;
+import io.leveret.model.ShortString;
+import io.leveret.model.VhostName;
+import io.leveret.model.control.BindingPage;
+import io.leveret.model.control.QueueNames;
+import io.leveret.model.definition.BindingDefinition;
+import io.leveret.model.definition.BindingDefinition.Destination;
+import io.leveret.model.definition.BindingDefinition.Kind;
+import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.model.definition.QueueKind;
+import io.leveret.model.view.BindingView;
+import io.leveret.model.view.ExchangeView;
+import io.leveret.node.broker.auth.AccessRefusedException;
+import io.leveret.node.broker.auth.PermissionChecker;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.DelayQueue;
+import io.leveret.node.broker.definitions.EffectivePolicy;
+import io.leveret.node.broker.definitions.PolicyMatcherCache;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.control.http.Await;
+import io.leveret.node.control.http.ControlApiException;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.HandlerResponse;
+import io.leveret.node.control.http.Json;
+import io.leveret.node.control.http.Routes;
+import io.leveret.node.control.resource.ResourceContext;
+import io.leveret.node.control.view.ClusterView.Selection;
+import io.leveret.node.control.view.ExchangeStats;
+import io.leveret.node.metrics.NodeReport;
+import io.leveret.node.metrics.NodeReport.Part;
+import io.leveret.node.metrics.QueueReport;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** Exchanges and bindings. */
+public final class ExchangeResource {
+    private static final String DEFAULT_IN_PATHS = "amq.default";
+    private static final String NOBODY = "";
+
+    private final ResourceContext resources;
+
+    public ExchangeResource(ResourceContext resources) {
+        this.resources = resources;
+    }
+
+    public void addTo(Routes routes) {
+        routes.add("GET", "exchanges", this::all)
+                .add("GET", "exchanges/{vhost}", this::ofVhost)
+                .add("GET", "exchanges/{vhost}/{exchange}", this::one)
+                .add("PUT", "exchanges/{vhost}/{exchange}", this::declare)
+                .add("DELETE", "exchanges/{vhost}/{exchange}", this::delete)
+                .add("GET", "exchanges/{vhost}/{exchange}/bindings/source", this::bindingsFrom)
+                .add("GET", "exchanges/{vhost}/{exchange}/bindings/source/page", this::pageOfBindings)
+                .add("GET", "exchanges/{vhost}/{exchange}/bindings/destination", this::bindingsToExchange)
+                .add("GET", "queues/{vhost}/{queue}/bindings", this::bindingsToQueue)
+                .add("GET", "bindings", this::allBindings)
+                .add("GET", "bindings/{vhost}", this::bindingsOfVhost);
+        addPair(routes, "q", Kind.QUEUE);
+        addPair(routes, "e", Kind.EXCHANGE);
+    }
+
+    private void addPair(Routes routes, String letter, Kind kind) {
+        String path = "bindings/{vhost}/e/{exchange}/" + letter + "/{destination}";
+        routes.add("GET", path, request -> HandlerResponse.of(between(request, kind, binding -> true)))
+                .add("POST", path, request -> bind(request, kind))
+                .add("GET", path + "/{key}", request -> HandlerResponse.of(named(request, kind)))
+                .add("DELETE", path + "/{key}", request -> unbind(request, kind));
+    }
+
+    private static ExchangeName name(VhostName vhost, String part) {
+        try {
+            return new ExchangeName(vhost, part.equals(DEFAULT_IN_PATHS) ? "" : part);
+        } catch (IllegalArgumentException e) {
+            throw ControlApiException.badRequest(
+                    "exchange should be less than 255 bytes, actually was " + part.length());
+        }
+    }
+
+    static ExchangeName name(ControlRequest request) {
+        return name(request.vhost(), request.part("exchange"));
+    }
+
+    private HandlerResponse all(ControlRequest request) {
+        ClusterImage image = resources.cluster().image();
+        return list(request, image, image.definitions().vhosts().keySet());
+    }
+
+    private HandlerResponse list(ControlRequest request, ClusterImage image, Collection<VhostName> vhosts) {
+        List<ExchangeDefinition> exchanges = vhosts.stream()
+                .flatMap(vhost -> image.definitions().exchanges(vhost).values().stream())
+                .toList();
+        PolicyMatcherCache matchers = new PolicyMatcherCache();
+        ExchangeStats exchangeStats =
+                exchangeStats(request, Set.of(Part.EXCHANGES), Selection.ALL.withSamples(request, exchanges.size()));
+        Map<QueueName, Long> delayed = delayed(request, exchanges);
+        return HandlerResponse.of(exchanges.stream()
+                .map(exchange -> view(
+                        exchange,
+                        matchers.forExchange(image.definitions(), exchange.name()),
+                        exchangeStats,
+                        delayed,
+                        false))
+                .toList());
+    }
+
+    /** The lengths of the delay queues of these exchanges, as far as their leaders tell them. */
+    private Map<QueueName, Long> delayed(ControlRequest request, List<ExchangeDefinition> exchanges) {
+        Map<String, List<String>> names = exchanges.stream()
+                .filter(DelayQueue::isNeededBy)
+                .map(each -> DelayQueue.name(each.name()))
+                .collect(Collectors.groupingBy(
+                        queue -> queue.vhost().value(), Collectors.mapping(QueueName::value, Collectors.toList())));
+        Map<QueueName, Long> lengths = new HashMap<>();
+        if (!names.isEmpty() && !request.flag("disable_stats")) {
+            List<NodeReport> reports = QueueListResource.reports(resources.cluster(), new QueueNames(names));
+            for (QueueReport each : OverviewResource.all(reports, NodeReport::queues)) {
+                Long messages = each.figures().messages();
+                if (messages != null) {
+                    lengths.put(QueueName.of(each.vhost(), each.name()), messages);
+                }
+            }
+        }
+        return lengths;
+    }
+
+    /** The publishes to each exchange, from all nodes. */
+    private ExchangeStats exchangeStats(ControlRequest request, Set<Part> parts, Selection selection) {
+        return new ExchangeStats(
+                request.flag("disable_stats") ? List.of() : resources.cluster().reports(parts, selection));
+    }
+
+    private HandlerResponse ofVhost(ControlRequest request) {
+        return list(request, resources.imageWith(request.vhost()), List.of(request.vhost()));
+    }
+
+    private static ExchangeView view(
+            ExchangeDefinition exchange,
+            EffectivePolicy policy,
+            ExchangeStats exchangeStats,
+            Map<QueueName, Long> delayed,
+            boolean isDetailed) {
+        String name = exchange.name().value();
+        boolean isPredeclared = name.isEmpty() || name.startsWith("amq.");
+        return new ExchangeView(
+                name,
+                exchange.name().vhost().value(),
+                exchange.type(),
+                exchange.isDurable(),
+                exchange.isAutoDelete(),
+                exchange.isInternal(),
+                exchange.arguments(),
+                isPredeclared ? "rmq-internal" : null,
+                policy.policy(),
+                exchangeStats.stats(exchange.name()),
+                isDetailed ? exchangeStats.incoming(exchange.name()) : null,
+                DelayQueue.isNeededBy(exchange) ? delayed.get(DelayQueue.name(exchange.name())) : null);
+    }
+
+    private HandlerResponse one(ControlRequest request) {
+        ClusterImage image = resources.cluster().image();
+        ExchangeDefinition exchange = image.definitions().exchange(name(request));
+        if (exchange == null) {
+            throw ControlApiException.notFound();
+        }
+        ExchangeStats exchangeStats = exchangeStats(
+                request, Set.of(Part.EXCHANGES, Part.CHANNELS, Part.DETAILS), Selection.ALL.withSamples(request));
+        return HandlerResponse.of(view(
+                exchange,
+                new PolicyMatcherCache().forExchange(image.definitions(), exchange.name()),
+                exchangeStats,
+                delayed(request, List.of(exchange)),
+                true));
+    }
+
+    private HandlerResponse declare(ControlRequest request) {
+        ExchangeName name = name(request);
+        JsonNode body = request.json();
+        var vhost = resources.vhost(request, name.vhost());
+        Map<String, Object> arguments = Json.object(body.path("arguments"));
+        AccessRefusedException ifNew = resources.rights(request).declareExchange(name, arguments);
+        boolean isThere = resources.scope().store().image().exchange(name) != null;
+        Await.result(vhost.declareExchange(
+                new ExchangeDefinition(
+                        name,
+                        body.path("type").asString("direct"),
+                        QueueResource.flag(body, "durable"),
+                        QueueResource.flag(body, "auto_delete"),
+                        QueueResource.flag(body, "internal"),
+                        arguments),
+                ifNew));
+        return HandlerResponse.createdOrDone(!isThere);
+    }
+
+    private HandlerResponse delete(ControlRequest request) {
+        ExchangeName name = name(request);
+        resources.imageWith(name.vhost());
+        resources.rights(request).deleteExchange(name);
+        if (resources.cluster().image().definitions().exchange(name) == null) {
+            throw ControlApiException.notFound();
+        }
+        Await.result(resources.vhost(request, name.vhost()).deleteExchange(name.value(), request.flag("if-unused")));
+        return HandlerResponse.done();
+    }
+
+    // ---- bindings
+
+    private HandlerResponse bindingsFrom(ControlRequest request) {
+        ExchangeName source = name(request);
+        ClusterImage image = resources.imageWith(source.vhost());
+        return HandlerResponse.of(views(
+                image.definitions(), source.vhost(), binding -> binding.source().equals(source)));
+    }
+
+    private HandlerResponse pageOfBindings(ControlRequest request) {
+        ExchangeName source = name(request);
+        DefinitionsImage image = resources.imageWith(source.vhost()).definitions();
+        String text = request.query().getOrDefault("text", "");
+        if (source.value().isEmpty()) {
+            return HandlerResponse.of(BindingPage.of(
+                    image.queues(source.vhost()).keySet(),
+                    queue -> queue.contains(text),
+                    request.page(),
+                    queue -> view(implied(source.vhost(), queue))));
+        }
+        return HandlerResponse.of(BindingPage.of(
+                image.bindingsFrom(source),
+                binding -> binding.destination().name().contains(text)
+                        || binding.bindingKey().contains(text),
+                request.page(),
+                ExchangeResource::view));
+    }
+
+    private HandlerResponse bindingsToExchange(ControlRequest request) {
+        ExchangeName destination = name(request);
+        ClusterImage image = resources.imageWith(destination.vhost());
+        return HandlerResponse.of(image.definitions().bindingsTo(destination).stream()
+                .map(ExchangeResource::view)
+                .toList());
+    }
+
+    private HandlerResponse bindingsToQueue(ControlRequest request) {
+        QueueName queue = QueueResource.name(request);
+        ClusterImage image = resources.imageWith(queue.vhost());
+        if (image.definitions().queue(queue) == null) {
+            return HandlerResponse.of(List.of());
+        }
+        List<BindingView> list = new ArrayList<>();
+        if (!QueueKind.of(queue).isInternal()) {
+            list.add(view(implied(queue.vhost(), queue.value())));
+        }
+        image.definitions().bindingsTo(queue).forEach(binding -> list.add(view(binding)));
+        return HandlerResponse.of(list);
+    }
+
+    private HandlerResponse allBindings(ControlRequest request) {
+        DefinitionsImage image = resources.cluster().image().definitions();
+        List<BindingView> list = new ArrayList<>();
+        image.vhosts().keySet().forEach(vhost -> list.addAll(views(image, vhost, binding -> true)));
+        return HandlerResponse.of(list);
+    }
+
+    private HandlerResponse bindingsOfVhost(ControlRequest request) {
+        DefinitionsImage image = resources.imageWith(request.vhost()).definitions();
+        return HandlerResponse.of(views(image, request.vhost(), binding -> true));
+    }
+
+    /** The binding of each queue to the default exchange. */
+    private static BindingDefinition implied(VhostName vhost, String queue) {
+        return new BindingDefinition(new ExchangeName(vhost, ""), new Destination(Kind.QUEUE, queue), queue, Map.of());
+    }
+
+    private static List<BindingView> views(
+            DefinitionsImage image, VhostName vhost, Predicate<BindingDefinition> which) {
+        List<BindingView> list = new ArrayList<>();
+        image.queues(vhost).keySet().stream()
+                .map(queue -> implied(vhost, queue))
+                .filter(which)
+                .forEach(binding -> list.add(view(binding)));
+        image.exchanges(vhost)
+                .values()
+                .forEach(exchange -> image.bindingsFrom(exchange.name()).stream()
+                        .filter(which)
+                        .forEach(binding -> list.add(view(binding))));
+        return list;
+    }
+
+    public static BindingView view(BindingDefinition binding) {
+        return new BindingView(
+                binding.source().value(),
+                binding.vhost().value(),
+                binding.destination().name(),
+                binding.destination().kind() == Kind.QUEUE ? BindingView.TO_QUEUE : BindingView.TO_EXCHANGE,
+                binding.bindingKey(),
+                binding.arguments(),
+                BindingView.propertiesKey(binding.bindingKey(), binding.arguments()));
+    }
+
+    private List<BindingView> between(ControlRequest request, Kind kind, Predicate<BindingView> which) {
+        VhostName vhost = request.vhost();
+        DefinitionsImage image = resources.imageWith(vhost).definitions();
+        ExchangeName source = name(vhost, request.part("exchange"));
+        Destination destination = destination(request, kind);
+        return views(
+                        image,
+                        vhost,
+                        binding -> binding.source().equals(source)
+                                && binding.destination().equals(destination))
+                .stream()
+                .filter(which)
+                .toList();
+    }
+
+    private static Destination destination(ControlRequest request, Kind kind) {
+        String part = request.part("destination");
+        return new Destination(kind, kind == Kind.EXCHANGE && part.equals(DEFAULT_IN_PATHS) ? "" : part);
+    }
+
+    private BindingView named(ControlRequest request, Kind kind) {
+        return between(request, kind, view -> view.isNamedBy(request.part("key"))).stream()
+                .findFirst()
+                .orElseThrow(ControlApiException::notFound);
+    }
+
+    private void checkAccess(ControlRequest request, Kind kind, String bindingKey) {
+        PermissionChecker rights = resources.rights(request);
+        VhostName vhost = request.vhost();
+        ExchangeName source = name(vhost, request.part("exchange"));
+        if (kind == Kind.QUEUE) {
+            rights.bind(new QueueName(vhost, request.part("destination")), source, bindingKey);
+        } else {
+            rights.bind(name(vhost, request.part("destination")), source, bindingKey);
+        }
+    }
+
+    private HandlerResponse bind(ControlRequest request, Kind kind) {
+        JsonNode body = request.json();
+        String key = ShortString.checked("routing_key", text(body.path("routing_key")));
+        checkAccess(request, kind, key);
+        Map<String, Object> arguments = Json.object(body.path("arguments"));
+        String source = name(request.vhost(), request.part("exchange")).value();
+        String destination = destination(request, kind).name();
+        var vhost = resources.vhost(request, request.vhost());
+        Await.result(
+                kind == Kind.QUEUE
+                        ? vhost.bindQueue(destination, source, key, arguments, NOBODY)
+                        : vhost.bindExchange(destination, source, key, arguments));
+        // Form encoding, as in RabbitMQ: a space becomes a plus.
+        String location = URLEncoder.encode(destination, StandardCharsets.UTF_8) + "/"
+                + URLEncoder.encode(BindingView.propertiesKey(key, arguments), StandardCharsets.UTF_8)
+                        .replace("%7E", "~");
+        return new HandlerResponse(201, null, Map.of("Location", location));
+    }
+
+    private static String text(@Nullable JsonNode value) {
+        return value == null || value.isMissingNode() || value.isNull()
+                ? ""
+                : value.isString() ? value.stringValue() : value.toString();
+    }
+
+    private HandlerResponse unbind(ControlRequest request, Kind kind) {
+        BindingView binding = named(request, kind);
+        checkAccess(request, kind, binding.routingKey());
+        var vhost = resources.vhost(request, request.vhost());
+        Await.result(
+                kind == Kind.QUEUE
+                        ? vhost.unbindQueue(
+                                binding.destination(),
+                                binding.source(),
+                                binding.routingKey(),
+                                binding.arguments(),
+                                NOBODY)
+                        : vhost.unbindExchange(
+                                binding.destination(), binding.source(), binding.routingKey(), binding.arguments()));
+        return HandlerResponse.done();
+    }
+}

@@ -1,0 +1,195 @@
+package io.leveret.node.control.resource.broker;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.VhostName;
+import io.leveret.model.control.PolicyPreview;
+import io.leveret.model.control.PolicyUsage;
+import io.leveret.model.control.QueueMeasure;
+import io.leveret.model.control.QueueNames;
+import io.leveret.model.control.QueueValues;
+import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.model.definition.PolicyKeys;
+import io.leveret.node.broker.definitions.PolicyMatcher;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.safety.PolicyForecast;
+import io.leveret.node.cluster.safety.QueueCondition;
+import io.leveret.node.cluster.safety.SafetyAnalysis;
+import io.leveret.node.control.view.ClusterView;
+import io.leveret.node.metrics.NodeReport;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a change of policies would do to queues and exchanges. It looks at every queue whose effective policy differs, so also at
+ * those that a policy no longer matches. One thread.
+ */
+final class PolicyEffects {
+    private static final int QUEUES_SHOWN_MAX = 100;
+
+    /** The form asks at each pause in typing. For more queues, figures that are some seconds old have to do. */
+    private static final int READ_AFRESH_MAX = 5_000;
+
+    private final List<PolicyPreview.QueueChange> changes = new ArrayList<>();
+    private int leadersMoved;
+    private int mirrorsAdded;
+    private int mirrorsDropped;
+    private int lessSafe;
+    private int limited;
+    private int expiring;
+    private int blocked;
+    private int weakened;
+    private int deadLettersLost;
+    private int alternatesLost;
+    private int unsynchronised;
+    private int withoutMirror;
+    private long bytesToCopy;
+
+    private PolicyEffects() {}
+
+    /** What a queue holds. */
+    private record QueueSize(long messages, long bytes) {}
+
+    /** What some queues hold. */
+    private record QueueSizes(QueueValues messages, QueueValues bytes) {
+        static QueueSizes read(ClusterView cluster, VhostName vhost, List<String> names) {
+            if (names.size() > READ_AFRESH_MAX) {
+                return new QueueSizes(
+                        QueueListResource.values(cluster, QueueMeasure.MESSAGES),
+                        QueueListResource.values(cluster, QueueMeasure.BYTES));
+            }
+            // The form of an unchanged policy asks no queue.
+            List<NodeReport> reports = names.isEmpty()
+                    ? List.of()
+                    : QueueListResource.reports(cluster, new QueueNames(Map.of(vhost.value(), names)));
+            return new QueueSizes(
+                    QueueListResource.values(reports, QueueMeasure.MESSAGES),
+                    QueueListResource.values(reports, QueueMeasure.BYTES));
+        }
+
+        /** Null if the queue has no leader that has answered. */
+        @Nullable
+        QueueSize of(QueuePlacement queue) {
+            NodeName leader = queue.leader();
+            if (leader == null
+                    || !queue.isOpened()
+                    || !messages.nodes().contains(leader.value())
+                    || !bytes.nodes().contains(leader.value())) {
+                return null;
+            }
+            String vhost = queue.queue().vhost().value();
+            String name = queue.queue().value();
+            return new QueueSize((long) messages.of(vhost, name), (long) bytes.of(vhost, name));
+        }
+    }
+
+    private record Change(QueueCondition now, QueueCondition next) {}
+
+    /** @param usage of the policy that changes */
+    static PolicyPreview of(ClusterView cluster, ClusterImage before, ClusterImage after, PolicyUsage usage) {
+        VhostName vhost = new VhostName(usage.vhost());
+        SafetyAnalysis now = new SafetyAnalysis(before);
+        SafetyAnalysis next = new SafetyAnalysis(after);
+        List<Change> changed = after.placements(vhost).stream()
+                .map(queue -> new Change(now.of(queue), next.of(queue)))
+                .filter(each -> !each.now().policy().equals(each.next().policy()))
+                .toList();
+        QueueSizes holdings = QueueSizes.read(
+                cluster,
+                vhost,
+                changed.stream()
+                        .map(each -> each.now().placement().queue().value())
+                        .toList());
+        PolicyEffects effects = new PolicyEffects();
+        changed.forEach(each -> effects.add(each, holdings.of(each.now().placement())));
+        PolicyMatcher oldPolicies = ClusterView.policies(before, vhost);
+        PolicyMatcher newPolicies = ClusterView.policies(after, vhost);
+        for (ExchangeDefinition exchange : after.definitions().exchanges(vhost).values()) {
+            effects.alternatesLost +=
+                    hasAlternate(exchange, oldPolicies) && !hasAlternate(exchange, newPolicies) ? 1 : 0;
+        }
+        return effects.preview(usage);
+    }
+
+    /** @param known null if the leader does not answer: the queue may then hold anything */
+    private void add(Change queue, @Nullable QueueSize known) {
+        QueueSize held = known == null ? new QueueSize(Long.MAX_VALUE, Long.MAX_VALUE) : known;
+        PolicyImpact change = PolicyImpact.of(
+                queue.now().definition(), queue.now().policy(), queue.next().policy());
+        limited += change.cuts(held.messages(), held.bytes()) || change.beginsToDrop() ? 1 : 0;
+        expiring += change.expiresSooner() ? 1 : 0;
+        weakened += change.weakensMirroring() ? 1 : 0;
+        deadLettersLost += change.losesDeadLetters() ? 1 : 0;
+
+        PolicyForecast replicas = PolicyForecast.of(queue.now(), queue.next(), held.messages() == 0);
+        blocked += replicas.beginsToNack() ? 1 : 0;
+        unsynchronised += replicas.staysUnsynchronised() ? 1 : 0;
+        withoutMirror += replicas.lacksMirror() ? 1 : 0;
+        bytesToCopy += known == null ? 0 : replicas.copies() * known.bytes();
+        addMoves(
+                queue.now().placement(),
+                replicas.target(),
+                queue.next().policy().policy());
+    }
+
+    private static boolean hasAlternate(ExchangeDefinition exchange, PolicyMatcher policies) {
+        return exchange.arguments().containsKey(PolicyKeys.ALTERNATE_EXCHANGE)
+                || policies.forExchange(exchange.name().value()).text(PolicyKeys.ALTERNATE_EXCHANGE) != null;
+    }
+
+    private void addMoves(QueuePlacement placement, List<NodeName> after, @Nullable String policy) {
+        List<NodeName> before = leaderFirst(placement);
+        if (after.isEmpty()
+                || (before.size() == after.size()
+                        && before.containsAll(after)
+                        && before.get(0).equals(after.get(0)))) {
+            return;
+        }
+        long added = after.stream().filter(node -> !before.contains(node)).count();
+        mirrorsAdded += (int) added;
+        mirrorsDropped +=
+                (int) before.stream().filter(node -> !after.contains(node)).count();
+        leadersMoved += before.isEmpty() || before.get(0).equals(after.get(0)) ? 0 : 1;
+        lessSafe += after.size() < before.size() ? 1 : 0;
+        changes.add(new PolicyPreview.QueueChange(placement.queue().value(), policy, names(before), names(after)));
+    }
+
+    private static List<NodeName> leaderFirst(QueuePlacement placement) {
+        List<NodeName> nodes = new ArrayList<>();
+        if (placement.leader() != null) {
+            nodes.add(placement.leader());
+        }
+        nodes.addAll(placement.mirrors());
+        return nodes;
+    }
+
+    private static List<String> names(List<NodeName> nodes) {
+        return nodes.stream().map(NodeName::value).toList();
+    }
+
+    private PolicyPreview preview(PolicyUsage usage) {
+        changes.sort(Comparator.comparingInt(
+                change -> change.after().size() - change.before().size()));
+        return new PolicyPreview(
+                usage.matched(),
+                usage.applied(),
+                leadersMoved,
+                mirrorsAdded,
+                mirrorsDropped,
+                bytesToCopy,
+                lessSafe,
+                limited,
+                expiring,
+                blocked,
+                weakened,
+                deadLettersLost,
+                alternatesLost,
+                unsynchronised,
+                withoutMirror,
+                usage.ties(),
+                changes.subList(0, Math.min(changes.size(), QUEUES_SHOWN_MAX)));
+    }
+}

@@ -1,0 +1,158 @@
+package io.leveret.node.control.resource.broker;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
+import io.leveret.model.control.QueueMeasure;
+import io.leveret.model.control.QueueNames;
+import io.leveret.model.control.QueueValues;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.control.http.Await;
+import io.leveret.node.control.http.ControlApiException;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.HandlerResponse;
+import io.leveret.node.control.http.Routes;
+import io.leveret.node.control.resource.ResourceContext;
+import io.leveret.node.control.spi.LocalLeaders.MirrorProgress;
+import io.leveret.node.control.view.ClusterView;
+import io.leveret.node.control.view.ClusterView.Selection;
+import io.leveret.node.control.view.QueueGroups;
+import io.leveret.node.control.view.QueueViews;
+import io.leveret.node.control.view.SyncProgress;
+import io.leveret.node.metrics.NodeReport;
+import io.leveret.node.metrics.NodeReport.Part;
+import io.leveret.node.metrics.QueueReport;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The list of queues in three small parts, from which an admin makes any page of it: all names in groups, one figure
+ * to sort by, and the rows that the page shows. See docs/operating/management-ui.md.
+ */
+public final class QueueListResource {
+    private final ResourceContext resources;
+
+    public QueueListResource(ResourceContext resources) {
+        this.resources = resources;
+    }
+
+    public void addTo(Routes routes) {
+        routes.add("GET", "queue-list/groups", request -> groups())
+                .add(
+                        "GET",
+                        "queue-list/values/{measure}",
+                        request -> HandlerResponse.of(values(resources.cluster(), measure(request))))
+                .add("POST", "queue-list/rows", this::rows)
+                .add(
+                        "POST",
+                        "node/queue-list/values/{measure}",
+                        request -> HandlerResponse.of(Await.result(ownValues(resources.cluster(), measure(request)))))
+                .add(
+                        "POST",
+                        "node/queue-list/rows",
+                        request -> HandlerResponse.of(Await.result(ownReport(resources.cluster(), names(request)))));
+    }
+
+    private HandlerResponse groups() {
+        ClusterView cluster = resources.cluster();
+        ClusterImage image = cluster.image();
+        List<NodeReport> faults = reports(cluster, new QueueNames(Map.of()));
+        return HandlerResponse.of(QueueGroups.of(
+                image, new QueueViews(cluster, image, faults), SyncProgress.of(cluster, image, Selection.ALL)));
+    }
+
+    private HandlerResponse rows(ControlRequest request) {
+        QueueNames names = names(request);
+        ClusterView cluster = resources.cluster();
+        ClusterImage image = cluster.image();
+        QueueViews views = new QueueViews(cluster, image, reports(cluster, names));
+        List<QueuePlacement> placements = placements(image, names);
+        Map<QueueName, Map<NodeName, MirrorProgress>> progress =
+                placements.stream().anyMatch(each -> SyncProgress.isBehind(image, each))
+                        ? SyncProgress.of(cluster, image, Selection.ALL)
+                        : Map.of();
+        return HandlerResponse.of(placements.stream()
+                .map(placement -> image.definitions().queue(placement.queue()))
+                .filter(Objects::nonNull)
+                .map(queue -> views.view(queue, progress.getOrDefault(queue.name(), Map.of())))
+                .toList());
+    }
+
+    private static QueueNames names(ControlRequest request) {
+        request.required("names");
+        return request.json(QueueNames.class);
+    }
+
+    static List<NodeReport> reports(ClusterView cluster, QueueNames names) {
+        return cluster.answers(ownReport(cluster, names), "/node/queue-list/rows", names, NodeReport.class);
+    }
+
+    private static CompletableFuture<NodeReport> ownReport(ClusterView cluster, QueueNames names) {
+        return cluster.local(placements(cluster.scope().store().cluster(), names));
+    }
+
+    /** Queues that do not exist are left out. */
+    private static List<QueuePlacement> placements(ClusterImage image, QueueNames names) {
+        try {
+            return names.names().entrySet().stream()
+                    .flatMap(vhost -> vhost.getValue().stream().map(name -> QueueName.of(vhost.getKey(), name)))
+                    .map(queue -> image.placement(queue))
+                    .filter(Objects::nonNull)
+                    .toList();
+        } catch (IllegalArgumentException e) {
+            throw ControlApiException.badRequest(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static QueueMeasure measure(ControlRequest request) {
+        return Arrays.stream(QueueMeasure.values())
+                .filter(each -> each.word().equals(request.part("measure")))
+                .findFirst()
+                .orElseThrow(ControlApiException::notFound);
+    }
+
+    /** One figure of all queues, from recent readings. */
+    static QueueValues values(ClusterView cluster, QueueMeasure measure) {
+        String path = "/node/queue-list/values/" + measure.word();
+        return merged(cluster.answers(ownValues(cluster, measure), path, Map.of(), QueueValues.class));
+    }
+
+    /** One figure of the queues in these reports. */
+    static QueueValues values(List<NodeReport> reports, QueueMeasure measure) {
+        return merged(reports.stream().map(report -> valuesIn(report, measure)).toList());
+    }
+
+    private static QueueValues merged(List<QueueValues> ofNodes) {
+        Map<String, Map<String, Double>> all = new HashMap<>();
+        Set<String> nodes = new HashSet<>();
+        for (QueueValues node : ofNodes) {
+            nodes.addAll(node.nodes());
+            node.values()
+                    .forEach((vhost, values) ->
+                            all.computeIfAbsent(vhost, first -> new HashMap<>()).putAll(values));
+        }
+        return new QueueValues(all, nodes);
+    }
+
+    private static CompletableFuture<QueueValues> ownValues(ClusterView cluster, QueueMeasure measure) {
+        return cluster.local(Set.of(Part.QUEUES, Part.RECENT), Selection.ALL)
+                .thenApply(report -> valuesIn(report, measure));
+    }
+
+    private static QueueValues valuesIn(NodeReport report, QueueMeasure measure) {
+        Map<String, Map<String, Double>> values = new HashMap<>();
+        for (QueueReport queue : Objects.requireNonNull(report.queues())) {
+            double value = measure.of(queue.figures(), queue.stats());
+            if (value != 0) {
+                values.computeIfAbsent(queue.vhost(), first -> new HashMap<>()).put(queue.name(), value);
+            }
+        }
+        return new QueueValues(values, Set.of(report.node()));
+    }
+}

@@ -1,0 +1,85 @@
+package io.leveret.node.control.resource.broker;
+
+import io.leveret.model.PercentEncoding;
+import io.leveret.model.QueueName;
+import io.leveret.model.view.TailedMessage;
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.queue.core.RecentMessages;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.replication.QueueTail;
+import io.leveret.node.control.http.Await;
+import io.leveret.node.control.http.ControlApiException;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.HandlerResponse;
+import io.leveret.node.control.http.Routes;
+import io.leveret.node.control.resource.RequestForwarder;
+import io.leveret.node.control.resource.ResourceContext;
+import io.leveret.node.control.view.JsonProperties;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+
+/** Shows the newest messages of a queue, without taking them. */
+public final class TailResource {
+    private static final String NOBODY = "";
+
+    private final ResourceContext resources;
+
+    public TailResource(ResourceContext resources) {
+        this.resources = resources;
+    }
+
+    public void addTo(Routes routes) {
+        routes.add("GET", "queues/{vhost}/{queue}/tail", this::tail);
+    }
+
+    private HandlerResponse tail(ControlRequest request) {
+        QueueName name = QueueResource.name(request);
+        resources.rights(request).lookIntoQueue(name);
+        RequestForwarder nodes = new RequestForwarder(resources.cluster());
+        QueuePlacement queue = nodes.queue(name);
+        // This refuses an exclusive queue, whose messages only its connection may read.
+        Await.result(resources.vhost(name.vhost()).openQueue(name.value(), NOBODY));
+        String path = PercentEncoding.path("queues", request.part("vhost"), request.part("queue"), "tail");
+        return nodes.at(nodes.leader(queue), request, path, () -> here(request, queue));
+    }
+
+    private HandlerResponse here(ControlRequest request, QueuePlacement queue) {
+        List<TailedMessage> views = new ArrayList<>();
+        for (QueueTail.Entry each : Await.result(resources.scope().replicas().tail(queue))) {
+            RecentMessages.Arrival arrival = each.message();
+            Message message = arrival.beginning();
+            if (message != null && !request.memory().take(message.memoryBytes())) {
+                throw ControlApiException.unavailable(
+                        "not enough memory for messages while other requests are in progress. Try again later");
+            }
+            views.add(new TailedMessage(
+                    arrival.id().toString(),
+                    each.state().name().toLowerCase(Locale.ROOT),
+                    arrival.bodyBytes(),
+                    message == null ? null : content(message, message.body().length < arrival.bodyBytes())));
+        }
+        return HandlerResponse.of(views);
+    }
+
+    private static TailedMessage.Content content(Message message, boolean isCut) {
+        byte[] body = message.body();
+        CharBuffer text = CharBuffer.allocate(body.length);
+        // A text that is cut within a character is still a text.
+        boolean isText = !StandardCharsets.UTF_8
+                .newDecoder()
+                .decode(ByteBuffer.wrap(body), text, !isCut)
+                .isError();
+        return new TailedMessage.Content(
+                message.exchange(),
+                message.routingKey(),
+                JsonProperties.of(message.header()),
+                isText ? text.flip().toString() : Base64.getEncoder().encodeToString(body),
+                isText ? "string" : "base64",
+                isCut);
+    }
+}

@@ -1,0 +1,78 @@
+package io.leveret.node.control.resource.cluster;
+
+import io.leveret.model.view.FeatureView;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.control.http.ControlApiException;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.HandlerResponse;
+import io.leveret.node.control.http.Routes;
+import io.leveret.node.control.resource.ResourceContext;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** The feature flags. */
+public final class FeatureResource {
+    /** Scripts ask for these. They are always on. */
+    private static final List<FeatureView> OF_RABBITMQ = List.of(
+            feature("classic_mirrored_queue_version", "Support setting version for classic mirrored queues"),
+            feature("classic_queue_type_delivery_support", "Bug fix for classic queue deliveries using mixed versions"),
+            feature("direct_exchange_routing_v2", "v2 direct exchange routing implementation"),
+            feature("feature_flags_v2", "Feature flags subsystem V2"),
+            feature("listener_records_in_ets", "Store listener records outside the metadata store"),
+            feature("message_containers", "Message containers"),
+            feature("message_containers_deaths_v2", "Bug fix for dead letter cycle detection"),
+            feature("quorum_queue_non_voters", "Allows new quorum queue members to be added as non voters initially"),
+            feature("tracking_records_in_ets", "Store tracking records outside the metadata store"),
+            feature("detailed_queues_endpoint", "Serve /api/queues/detailed"),
+            feature("drop_unroutable_metric", "Count unroutable publishes to be dropped in stats"),
+            feature("empty_basic_get_metric", "Count AMQP `basic.get` on empty queues in stats"),
+            feature(
+                    "implicit_default_bindings",
+                    "Default bindings are now implicit, instead of being stored in the database"),
+            feature("maintenance_mode_status", "Maintenance mode status"),
+            feature("quorum_queue", "Support queues of type `quorum`"),
+            feature("stream_queue", "Listed because NServiceBus requires it. Leveret has no streams"),
+            feature("user_limits", "Configure connection and channel limits for a user"),
+            feature("virtual_host_metadata", "Virtual host metadata (description, tags, etc)"));
+
+    private final ResourceContext resources;
+
+    public FeatureResource(ResourceContext resources) {
+        this.resources = resources;
+    }
+
+    public void addTo(Routes routes) {
+        routes.add("GET", "feature-flags", this::list).add("PUT", "feature-flags/{flag}/enable", this::enable);
+    }
+
+    private static FeatureView feature(String name, String description) {
+        return new FeatureView(name, description, "", "enabled", "stable", "rabbit");
+    }
+
+    private HandlerResponse list(ControlRequest request) {
+        FeatureFlags flags = new FeatureFlags(resources.cluster().image());
+        List<FeatureView> all = new ArrayList<>(OF_RABBITMQ);
+        for (Feature each : Feature.values()) {
+            String state = flags.isEnabled(each) ? "enabled" : "disabled";
+            all.add(new FeatureView(each.flag(), each.description(), "", state, "stable", "leveret"));
+        }
+        all.sort(Comparator.comparing(FeatureView::name));
+        return HandlerResponse.of(all);
+    }
+
+    private HandlerResponse enable(ControlRequest request) {
+        String name = request.part("flag");
+        for (Feature each : Feature.values()) {
+            if (each.flag().equals(name)) {
+                resources.require(each);
+                return HandlerResponse.done();
+            }
+        }
+        if (OF_RABBITMQ.stream().noneMatch(each -> each.name().equals(name))) {
+            throw ControlApiException.badRequest("there is no feature flag '" + name + "'");
+        }
+        return HandlerResponse.done();
+    }
+}

@@ -1,0 +1,118 @@
+package io.leveret.node.control.resource.cluster;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
+import io.leveret.model.control.WhatIf;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.safety.Connectivity;
+import io.leveret.node.cluster.safety.DepartureForecast;
+import io.leveret.node.cluster.safety.SafetyAnalysis;
+import io.leveret.node.control.http.Await;
+import io.leveret.node.control.http.ControlApiException;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.HandlerResponse;
+import io.leveret.node.control.http.Routes;
+import io.leveret.node.control.resource.ResourceContext;
+import io.leveret.node.control.spi.LocalLeaders.MirrorProgress;
+import io.leveret.node.control.view.ClusterView.Selection;
+import io.leveret.node.control.view.ConnectivityReader;
+import io.leveret.node.control.view.SyncProgress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Says which queues are incomplete, and what the stop or loss of nodes would do. It changes nothing. */
+public final class SafetyResource {
+    private final ResourceContext resources;
+
+    public SafetyResource(ResourceContext resources) {
+        this.resources = resources;
+    }
+
+    public void addTo(Routes routes) {
+        routes.add("GET", "what-if", this::whatIf).add("GET", "incomplete-queues", request -> incomplete());
+    }
+
+    private HandlerResponse whatIf(ControlRequest request) {
+        String lost = request.query().getOrDefault("lose", "");
+        String stopped = request.query().getOrDefault("stop", "");
+        String zones = request.query().getOrDefault("lose-zone", "");
+        if ((lost + zones).isEmpty() == stopped.isEmpty()) {
+            throw ControlApiException.badRequest(
+                    "name the nodes in either 'lose' or 'stop', or zones in 'lose-zone', separated by commas");
+        }
+        // A paused or lagging node would answer for the past.
+        ClusterImage image = Await.result(resources.writable().store().clusterUpToDate());
+        List<NodeName> nodes = Stream.concat(
+                        names(lost + stopped).map(name -> member(image, name)),
+                        names(zones).flatMap(zone -> members(image, zone).stream()))
+                .distinct()
+                .toList();
+        DepartureForecast.Departure departure =
+                stopped.isEmpty() ? DepartureForecast.Departure.LOSS : DepartureForecast.Departure.STOP;
+        Connectivity connectivity = new ConnectivityReader(resources.cluster(), image).readAndProbe();
+        return HandlerResponse.of(new DepartureForecast(image, connectivity, departure, nodes)
+                .report(resources.scope().voters().get()));
+    }
+
+    private static Stream<String> names(String list) {
+        return list.isEmpty() ? Stream.empty() : Stream.of(list.split(",", -1)).map(String::strip);
+    }
+
+    private static List<NodeName> members(ClusterImage image, String zone) {
+        Map<String, List<NodeName>> zones = image.zones();
+        List<NodeName> members = zones.get(zone);
+        if (members == null) {
+            throw ControlApiException.badRequest(
+                    zones.isEmpty()
+                            ? "no node has a zone. Set LEVERET_ZONE or node_tags.zone, and finish any upgrade"
+                            : "'" + zone + "' is not one of the zones " + zones.keySet());
+        }
+        return members;
+    }
+
+    /** By its name, or by the part before the {@code @} if only one member has that. */
+    private static NodeName member(ClusterImage image, String name) {
+        List<NodeName> found = image.nodes().keySet().stream()
+                .filter(each -> each.value().equals(name) || each.value().startsWith(name + "@"))
+                .toList();
+        if (found.size() != 1) {
+            throw ControlApiException.badRequest(
+                    "'" + name + "' is not one of the nodes " + image.nodes().keySet());
+        }
+        return found.get(0);
+    }
+
+    private HandlerResponse incomplete() {
+        ClusterImage image = resources.cluster().image();
+        Map<NodeName, List<QueueName>> incomplete = new SafetyAnalysis(image).incomplete();
+        Map<QueueName, Map<NodeName, MirrorProgress>> progress =
+                incomplete.isEmpty() ? Map.of() : SyncProgress.of(resources.cluster(), image, Selection.ALL);
+        List<Map<String, Object>> nodes = new ArrayList<>();
+        incomplete.forEach((node, queues) -> nodes.add(Map.of(
+                "node", node.value(),
+                "count", queues.size(),
+                "queues",
+                        queues.stream()
+                                .limit(WhatIf.NAMED_MAX)
+                                .map(each -> named(
+                                        Objects.requireNonNull(image.placement(each)),
+                                        progress.getOrDefault(each, Map.of())))
+                                .toList())));
+        return HandlerResponse.of(nodes);
+    }
+
+    /** @param messages about how many the leader lacks; null if unknown */
+    private record IncompleteQueue(
+            String vhost, String name, @Nullable Long messages) {}
+
+    private static IncompleteQueue named(QueuePlacement queue, Map<NodeName, MirrorProgress> progress) {
+        MirrorProgress leader = queue.leader() == null ? null : progress.get(queue.leader());
+        return new IncompleteQueue(
+                queue.queue().vhost().value(), queue.queue().value(), leader == null ? null : leader.behind());
+    }
+}

@@ -1,5 +1,0 @@
-/** What the control API needs of its node. */
-@NullMarked
-package io.leveret.node.control.scope;
-
-import org.jspecify.annotations.NullMarked;

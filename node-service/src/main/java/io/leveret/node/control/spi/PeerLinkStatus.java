@@ -1,0 +1,19 @@
+package io.leveret.node.control.spi;
+
+import io.leveret.model.NodeName;
+import java.util.Set;
+
+/** The state of this node's links to the other nodes. Thread-safe. */
+public interface PeerLinkStatus {
+    /** Whether the link has a connection at this moment. */
+    boolean isConnected(NodeName peer);
+
+    /** The live nodes whose link has been disconnected for longer than a reconnect takes, or keeps breaking. */
+    Set<NodeName> broken();
+
+    /** Whether this node has links to a majority of the voters, ignoring brief interruptions. */
+    boolean reachesMajority();
+
+    /** Whether a publisher or consumer on this node uses a queue whose leader is on a {@link #broken} link. */
+    boolean areClientsAffected();
+}

@@ -1,0 +1,59 @@
+package io.leveret.node.control.spi;
+
+import io.leveret.model.UserName;
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.ParameterDefinition;
+import io.leveret.model.definition.UserDefinition;
+import io.leveret.model.settings.VhostDefaults;
+import io.leveret.node.broker.auth.PasswordHash;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.VhostSettings;
+import io.leveret.node.runtime.Randomness;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the settings of this node add to a vhost that it creates. They become ordinary definitions, so all nodes agree on them
+ * whatever their own settings say. Any thread.
+ *
+ * @param queueType null: classic
+ */
+public record VhostInitializer(@Nullable String queueType, VhostDefaults defaults) {
+    private static final int SALT_BYTES = 4;
+
+    /**
+     * The changes that follow the creation of the vhost.
+     *
+     * @param exists a user who exists gets only the permissions
+     */
+    public List<DefinitionChange> changes(VhostName vhost, Predicate<UserName> exists, Randomness randomness) {
+        List<DefinitionChange> changes = new ArrayList<>();
+        if (queueType != null) {
+            changes.add(new DefinitionChange.SetVhostSettings(vhost, new VhostSettings(false, queueType)));
+        }
+        Map<String, Object> limits = defaults.limits(vhost);
+        if (!limits.isEmpty()) {
+            changes.add(new DefinitionChange.PutParameter(
+                    new ParameterDefinition(vhost, "vhost-limits", "limits", limits, null)));
+        }
+        defaults.operatorPolicies(vhost).forEach(each -> changes.add(new DefinitionChange.PutOperatorPolicy(each)));
+        for (VhostDefaults.User each : defaults.users(vhost)) {
+            UserName name = each.permission().user();
+            if (!exists.test(name)) {
+                changes.add(new DefinitionChange.PutUser(new UserDefinition(
+                        name, hash(each.password(), randomness), PasswordHash.SHA_256, each.tags())));
+            }
+            changes.add(new DefinitionChange.PutPermission(each.permission()));
+        }
+        return changes;
+    }
+
+    private static String hash(@Nullable String password, Randomness randomness) {
+        byte[] salt = new byte[SALT_BYTES];
+        randomness.fill(salt);
+        return password == null ? "" : PasswordHash.of(password, salt);
+    }
+}

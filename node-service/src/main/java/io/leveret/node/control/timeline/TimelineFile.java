@@ -1,0 +1,162 @@
+package io.leveret.node.control.timeline;
+
+import io.leveret.model.Causes;
+import io.leveret.model.timeline.TimelineEntry;
+import io.leveret.node.control.http.Json;
+import io.leveret.node.runtime.AtomicFile;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+
+/**
+ * Keeps a log on disk: see docs/internals/formats.md. The other nodes have the same entries, so a corrupt line is skipped, and
+ * a write that fails is repeated. One thread, which it blocks. Bound: {@link #BYTES_MAX} on disk, and one page more.
+ */
+final class TimelineFile {
+    private static final Logger LOG = LoggerFactory.getLogger(TimelineFile.class);
+
+    /** Twice what the three topics hold, so that the file is seldom rewritten. */
+    static final int BYTES_MAX = 6 * TimelineLog.BYTES_MAX;
+
+    private static final int CHECKSUM_CHARS = 8;
+
+    private final Path path;
+    private final TimelineLog log;
+    private long written;
+    private boolean isCorrupt;
+    private boolean isFailing;
+
+    TimelineFile(Path path, TimelineLog log) {
+        this.path = path;
+        this.log = log;
+    }
+
+    /** Adds the stored entries to the log, which must be empty. */
+    void load() {
+        try (InputStream in = Files.newInputStream(path)) {
+            String text = new String(in.readNBytes(2 * BYTES_MAX), StandardCharsets.UTF_8);
+            isCorrupt = !text.isEmpty() && !text.endsWith("\n");
+            text.lines().forEach(this::take);
+            if (isCorrupt) {
+                LOG.warn("{} has corrupt lines, which are skipped. The other nodes have copies of them", path);
+            }
+        } catch (NoSuchFileException e) {
+            LOG.debug("{} does not exist yet", path);
+        } catch (IOException e) {
+            isCorrupt = true;
+            LOG.warn(
+                    "{} cannot be read, so the timeline starts with the other nodes' copies: {}",
+                    path,
+                    Causes.describe(e));
+        }
+        TimelineLog.Slice slice;
+        do {
+            slice = log.after(written);
+            written = slice.last();
+        } while (slice.hasMore());
+    }
+
+    private void take(String line) {
+        TimelineEntry entry = entry(line);
+        if (entry == null) {
+            isCorrupt = true;
+        } else {
+            log.add(entry);
+        }
+    }
+
+    private static @Nullable TimelineEntry entry(String line) {
+        if (line.length() <= CHECKSUM_CHARS) {
+            return null;
+        }
+        byte[] json = line.substring(CHECKSUM_CHARS + 1).getBytes(StandardCharsets.UTF_8);
+        try {
+            return line.startsWith(checksum(json)) ? Json.MAPPER.readValue(json, TimelineEntry.class) : null;
+        } catch (JacksonException e) {
+            return null;
+        }
+    }
+
+    /** Writes what the log has taken since the last call. */
+    void save() {
+        try {
+            TimelineLog.Slice slice = log.after(written);
+            if (slice.entries().isEmpty() && !isCorrupt) {
+                return;
+            }
+            boolean isAppended =
+                    !isCorrupt && !slice.hasMore() && (!Files.exists(path) || Files.size(path) < BYTES_MAX);
+            // A write that fails may leave half a line.
+            isCorrupt = true;
+            if (isAppended) {
+                append(slice);
+            } else {
+                rewrite();
+            }
+            isCorrupt = false;
+            isFailing = false;
+        } catch (IOException e) {
+            if (!isFailing) {
+                LOG.warn(
+                        "{} cannot be written, so the timeline is only in memory for now: {}",
+                        path,
+                        Causes.describe(e));
+            }
+            isFailing = true;
+        }
+    }
+
+    boolean isFailing() {
+        return isFailing;
+    }
+
+    private void append(TimelineLog.Slice slice) throws IOException {
+        Files.write(
+                path,
+                lines(slice.entries()),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND,
+                StandardOpenOption.DSYNC);
+        written = slice.last();
+    }
+
+    private void rewrite() throws IOException {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        TimelineLog.Slice slice = new TimelineLog.Slice(List.of(), 0, true);
+        while (slice.hasMore()) {
+            slice = log.after(slice.last());
+            all.writeBytes(lines(slice.entries()));
+        }
+        new AtomicFile(path).write(all.toByteArray());
+        written = slice.last();
+    }
+
+    private static byte[] lines(List<TimelineEntry> entries) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        for (TimelineEntry each : entries) {
+            byte[] json = Json.bytes(each);
+            out.writeBytes((checksum(json) + " ").getBytes(StandardCharsets.UTF_8));
+            out.writeBytes(json);
+            out.write('\n');
+        }
+        return out.toByteArray();
+    }
+
+    private static String checksum(byte[] json) {
+        CRC32C crc = new CRC32C();
+        crc.update(json);
+        return HexFormat.of().toHexDigits((int) crc.getValue());
+    }
+}

@@ -1,0 +1,73 @@
+package io.leveret.node.control.timeline;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.PercentEncoding;
+import io.leveret.model.timeline.TimelineEntry;
+import io.leveret.model.timeline.TimelinePage;
+import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.control.http.Json;
+import io.leveret.node.control.http.PeerControlClient;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Copies entries between the nodes. A new entry is pushed at once. What a node has missed, it pulls from each of the others.
+ * A node of release 1.0.0 answers both with 404. Any thread. Bound: one pull for each node.
+ */
+final class TimelinePeers {
+    private static final Logger LOG = LoggerFactory.getLogger(TimelinePeers.class);
+    private static final String PATH = "/node/timeline";
+
+    private final MetadataStore store;
+    private final PeerControlClient peers;
+    private final Map<NodeName, String> cursors = new ConcurrentHashMap<>();
+    private final Set<NodeName> pulling = ConcurrentHashMap.newKeySet();
+
+    TimelinePeers(MetadataStore store, PeerControlClient peers) {
+        this.store = store;
+        this.peers = peers;
+    }
+
+    /** Completes when all running nodes have answered or failed. */
+    CompletableFuture<?> push(String cluster, List<TimelineEntry> entries) {
+        byte[] body = Json.bytes(new TimelinePage(cluster, entries, "", false));
+        return CompletableFuture.allOf(store.cluster().liveBesides(store.localNode()).stream()
+                .map(node ->
+                        peers.ask(store.cluster(), node, "POST", PATH, body).toCompletableFuture())
+                .toArray(CompletableFuture[]::new));
+    }
+
+    /** Begins to fetch what is new from each running node. */
+    void pull(Consumer<TimelinePage> taker) {
+        for (NodeName node : store.cluster().liveBesides(store.localNode())) {
+            if (pulling.add(node)) {
+                pull(node, taker).whenComplete((isDone, failure) -> {
+                    pulling.remove(node);
+                    if (failure != null) {
+                        LOG.debug("the timeline of {} cannot be read: {}", node, failure.toString());
+                    }
+                });
+            }
+        }
+    }
+
+    private CompletionStage<Boolean> pull(NodeName node, Consumer<TimelinePage> taker) {
+        String path = PATH + "?after=" + PercentEncoding.encode(cursors.getOrDefault(node, ""));
+        return peers.ask(store.cluster(), node, "GET", path, new byte[0]).thenCompose(answer -> {
+            if (answer.status() != 200) {
+                return CompletableFuture.completedFuture(false);
+            }
+            TimelinePage page = Json.MAPPER.readValue(answer.body(), TimelinePage.class);
+            taker.accept(page);
+            cursors.put(node, page.next());
+            return page.hasMore() ? pull(node, taker) : CompletableFuture.completedFuture(true);
+        });
+    }
+}

@@ -1,5 +1,0 @@
-/** What running nodes tell each other outside the metadata: alarms, usage, liveness, and the barrier after a declare. */
-@NullMarked
-package io.leveret.node.coordination;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,12 @@
+package io.leveret.node.crosscluster;
+
+import java.util.UUID;
+
+/** The definitions of a vhost, encoded by {@link VhostDefinitions}. */
+@SuppressWarnings("ArrayRecordComponent") // never compared: the digest is
+record DefinitionsSnapshot(long digest, byte[] bytes) {
+    static DefinitionsSnapshot of(byte[] bytes) {
+        UUID hash = UUID.nameUUIDFromBytes(bytes);
+        return new DefinitionsSnapshot(hash.getMostSignificantBits() ^ hash.getLeastSignificantBits(), bytes);
+    }
+}

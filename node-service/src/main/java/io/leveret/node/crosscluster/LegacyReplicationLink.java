@@ -1,0 +1,52 @@
+package io.leveret.node.crosscluster;
+
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.Creator;
+import io.leveret.model.definition.ParameterDefinition;
+import io.leveret.model.definition.UserDefinition;
+import io.leveret.node.bridge.plan.BrokerAddress;
+import io.leveret.node.bridge.shovel.ShovelDefinition;
+import io.leveret.node.bridge.shovel.ShovelReader;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.VhostReplicationState;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The replication link of release 0.3.0: a shovel from the queue {@code amq.standby} of the active cluster. It runs until both
+ * clusters have the feature flag. Pure.
+ */
+record LegacyReplicationLink(ParameterDefinition parameter, List<String> source) {
+    static boolean isOne(ParameterDefinition parameter) {
+        return ParameterDefinition.isStandbyLink(parameter.component(), parameter.value());
+    }
+
+    /** The link of a vhost, if it has the form that {@code standby follow} gave it, and may run. */
+    static Optional<LegacyReplicationLink> in(DefinitionsImage image, VhostName vhost) {
+        ParameterDefinition parameter = image.parameter(vhost, ShovelReader.COMPONENT, VhostReplicationState.LINK_NAME);
+        ShovelDefinition shovel = parameter == null || !isOne(parameter) ? null : ShovelReader.read(parameter);
+        if (parameter == null || shovel == null) {
+            return Optional.empty();
+        }
+        Creator creator = parameter.creator();
+        boolean isUsual = shovel.definitions() != null
+                && !shovel.isPaused()
+                && (creator == null || image.hasTag(creator, UserDefinition.ADMINISTRATOR))
+                && shovel.from().addresses().stream()
+                        .allMatch(each -> each.vhostName().equals(vhost.value()))
+                && shovel.to().addresses().stream()
+                        .allMatch(each -> each.isLocal() && each.vhostName().equals(vhost.value()));
+        return isUsual
+                ? Optional.of(new LegacyReplicationLink(
+                        parameter,
+                        shovel.from().addresses().stream()
+                                .map(BrokerAddress::uri)
+                                .toList()))
+                : Optional.empty();
+    }
+
+    DefinitionChange deletion() {
+        return new DefinitionChange.DeleteParameter(parameter.vhost(), parameter.component(), parameter.name());
+    }
+}

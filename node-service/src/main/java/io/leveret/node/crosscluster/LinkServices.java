@@ -1,0 +1,39 @@
+package io.leveret.node.crosscluster;
+
+import io.leveret.model.VhostName;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.replication.QueueCopyDispatcher;
+import io.leveret.node.cluster.replication.core.copy.QueueCopyRequest;
+import io.leveret.node.cluster.replication.core.copy.QueueCopyResponse;
+import io.leveret.node.runtime.MessagePool;
+import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.Randomness;
+import io.leveret.node.runtime.SerialExecutor;
+import io.leveret.node.setaside.SetAsideStore;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What replication links need of their node.
+ *
+ * @param alarm why publishers are blocked; null when they are not
+ */
+public record LinkServices(
+        MetadataStore store,
+        LeaderDispatcher leaders,
+        SetAsideStore setAside,
+        MessagePool memory,
+        Supplier<@Nullable String> alarm,
+        SerialExecutor timers,
+        NodeClock clock,
+        Randomness randomness) {
+    /** See {@link QueueCopyDispatcher#ask}. */
+    @FunctionalInterface
+    public interface LeaderDispatcher {
+        CompletableFuture<List<QueueCopyResponse>> ask(
+                ClusterImage image, VhostName vhost, List<QueueCopyRequest.Addressed> calls, boolean isTaking);
+    }
+}

@@ -1,0 +1,112 @@
+package io.leveret.node.crosscluster;
+
+import io.leveret.node.broker.message.CodecException;
+import io.leveret.node.broker.message.IdRangeSet;
+import io.leveret.node.broker.message.RecordReader;
+import io.leveret.node.broker.message.RecordWriter;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the clusters of a pair ask each other beside the replication itself: see docs/internals/formats.md, "Requests beside the
+ * link". None changes anything that is stored.
+ */
+sealed interface PairRequest {
+    int VERSION = 1;
+
+    /** The types below it are those of {@link LinkRequest}. */
+    int FIRST_TYPE = 32;
+
+    int TEXT_CHARS_MAX = 1000;
+    int QUEUES_MAX = 1000;
+    int RUNS_MAX = 8192;
+
+    /**
+     * Tells how the sender is.
+     *
+     * @param cluster its id
+     * @param state of its link; empty if the sender is active
+     */
+    record Report(
+            String cluster,
+            String name,
+            String pair,
+            String state,
+            @Nullable Long lagMillis,
+            @Nullable String reason) implements PairRequest {
+        public Report {
+            cluster = cut(cluster);
+            name = cut(name);
+            pair = cut(pair);
+            state = cut(state);
+            reason = reason == null ? null : cut(reason);
+        }
+
+        private static String cut(String text) {
+            return text.length() > TEXT_CHARS_MAX ? text.substring(0, TEXT_CHARS_MAX) : text;
+        }
+
+        boolean isActive() {
+            return state.isEmpty();
+        }
+    }
+
+    /** Asks which auto-delete queues have consumers. */
+    record ConsumerPresence() implements PairRequest {}
+
+    /** Asks for the names of the first {@link #QUEUES_MAX} replicated queues after this one. */
+    record ListQueues(String after) implements PairRequest {}
+
+    /** Asks for the checksums of the oldest messages among the ids. */
+    record Checksum(String queue, IdRangeSet ids) implements PairRequest {}
+
+    static boolean isOne(byte[] bytes) {
+        return bytes.length > 1 && bytes[0] == VERSION && bytes[1] >= FIRST_TYPE;
+    }
+
+    default byte[] encode() {
+        RecordWriter out = new RecordWriter();
+        out.putByte(VERSION);
+        if (this instanceof Report report) {
+            out.putByte(FIRST_TYPE);
+            List.of(report.cluster(), report.name(), report.pair(), report.state())
+                    .forEach(out::putText);
+            Long lag = report.lagMillis();
+            out.putVar(lag == null ? 0 : lag + 1);
+            out.putOptionalText(report.reason());
+        } else if (this instanceof ListQueues queues) {
+            out.putByte(FIRST_TYPE + 2);
+            out.putShortText(queues.after());
+        } else if (this instanceof Checksum checksum) {
+            out.putByte(FIRST_TYPE + 3);
+            out.putShortText(checksum.queue());
+            out.putRuns(checksum.ids());
+        } else {
+            out.putByte(FIRST_TYPE + 1);
+        }
+        return out.toByteArray();
+    }
+
+    /** @throws CodecException when the bytes are no such request */
+    static PairRequest decode(byte[] bytes) {
+        RecordReader in = new RecordReader(bytes, 1, bytes.length - 1);
+        int type = in.getByte();
+        PairRequest request = switch (type - FIRST_TYPE) {
+            case 0 -> new Report(in.getText(), in.getText(), in.getText(), in.getText(), lag(in), in.getOptionalText());
+            case 1 -> new ConsumerPresence();
+            case 2 -> new ListQueues(in.getShortText());
+            case 3 -> new Checksum(in.getShortText(), in.getRuns());
+            default -> throw CodecException.unknown("a replication request of type", type);
+        };
+        in.expectEnd();
+        if (request instanceof Checksum checksum && checksum.ids().runCount() > RUNS_MAX) {
+            throw new CodecException("a request for checksums has too many runs of ids");
+        }
+        return request;
+    }
+
+    private static @Nullable Long lag(RecordReader in) {
+        long stored = in.getVar();
+        return stored <= 0 ? null : stored - 1;
+    }
+}

@@ -1,0 +1,91 @@
+package io.leveret.node.crosscluster;
+
+import io.leveret.model.QueueName;
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.cluster.metadata.ClusterDelta;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.MetadataListener;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The latest deletions and losses of queues in replicated vhosts, as this node has applied them. They tell a passive cluster why
+ * something is absent. Any thread. Bound: {@link #ENTRIES_MAX} entries, in memory only.
+ */
+final class QueueTombstones implements MetadataListener {
+    private static final int ENTRIES_MAX = 50_000;
+
+    /** @param deletedEpoch the last epoch of a queue that was deleted on purpose; 0 if the queue may have lost messages */
+    record Tombstone(String queue, long deletedEpoch) {
+        boolean isLoss() {
+            return deletedEpoch == 0;
+        }
+    }
+
+    private record Entry(long index, VhostName vhost, Tombstone end) {}
+
+    private final Deque<Entry> entries = new ArrayDeque<>();
+
+    /** The entries are complete after this index of the metadata. */
+    private long from = Long.MAX_VALUE;
+
+    @Override
+    public synchronized void changed(ClusterDelta delta, ClusterImage image) {
+        if (delta.isReload() || from == Long.MAX_VALUE) {
+            entries.clear();
+            from = image.index();
+            return;
+        }
+        Set<QueueName> exclusive = delta.definitions().queuesDeleted().stream()
+                .filter(QueueDefinition::isExclusive)
+                .map(QueueDefinition::name)
+                .collect(Collectors.toSet());
+        for (ClusterDelta.PlacementChange each : delta.placements()) {
+            VhostName vhost = each.queue().vhost();
+            Tombstone end = end(each, delta.deletesOnPurpose());
+            if (end != null
+                    && !exclusive.contains(each.queue())
+                    && image.definitions().replication(vhost).isPaired()) {
+                entries.add(new Entry(image.index(), vhost, end));
+            }
+        }
+        while (entries.size() > ENTRIES_MAX) {
+            from = entries.remove().index;
+        }
+    }
+
+    private static @Nullable Tombstone end(ClusterDelta.PlacementChange change, boolean isOnPurpose) {
+        QueuePlacement before = change.before();
+        QueuePlacement after = change.after();
+        if (before == null || (after != null && after.lossyEpoch() == before.lossyEpoch())) {
+            return null;
+        }
+        // Who deletes a queue without a leader gives its messages up because they are out of reach.
+        boolean isDeletion = after == null && isOnPurpose && before.leader() != null;
+        return new Tombstone(change.queue().value(), isDeletion ? before.epoch() : 0);
+    }
+
+    /** Those after one index up to another, oldest first; null if this node does not know them all. */
+    synchronized @Nullable List<Tombstone> between(VhostName vhost, long after, long upTo) {
+        if (after != upTo && (after < from || after > upTo)) {
+            return null;
+        }
+        Deque<Tombstone> found = new ArrayDeque<>();
+        for (Iterator<Entry> newestFirst = entries.descendingIterator(); newestFirst.hasNext(); ) {
+            Entry each = newestFirst.next();
+            if (each.index <= after) {
+                break;
+            } else if (each.index <= upTo && each.vhost.equals(vhost)) {
+                found.addFirst(each.end);
+            }
+        }
+        return List.copyOf(found);
+    }
+}

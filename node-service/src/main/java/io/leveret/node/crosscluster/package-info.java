@@ -1,0 +1,8 @@
+/**
+ * The replication link between an active and a passive cluster: see docs/internals/replication.md, "Passive clusters". {@link
+ * io.leveret.node.crosscluster.ReplicationLinks} runs the passive end, and {@link io.leveret.node.crosscluster.LinkServer} answers it.
+ */
+@NullMarked
+package io.leveret.node.crosscluster;
+
+import org.jspecify.annotations.NullMarked;

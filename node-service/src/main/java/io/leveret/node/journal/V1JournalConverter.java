@@ -1,0 +1,150 @@
+package io.leveret.node.journal;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Copies a journal of version 1 into the current format. Its records lack the header check, and its manifest has each
+ * checkpoint in one piece behind the record.
+ *
+ * <p>Each record of log, segments and indexes keeps its position, and what is unreadable becomes a hole. So the usual
+ * recovery decides later what is a torn tail and what is damage. One thread. Bound: the largest record or checkpoint.
+ */
+public final class V1JournalConverter {
+    private static final Logger LOG = LoggerFactory.getLogger(V1JournalConverter.class);
+    private static final int VERSION = 1;
+    private static final int FILES_PER_LINE = 16;
+
+    /** Changes what the owners of the streams have stored. The length stays. */
+    public interface PayloadConverter {
+        /** May change the payload of a record of the log. Returns its new type. */
+        int record(long stream, int type, ByteBuffer payload);
+
+        /** May change the state of a checkpoint. */
+        void checkpoint(long stream, ByteBuffer state);
+    }
+
+    private final PayloadConverter content;
+    private final FileWindow window = FileWindow.withoutHeaderChecks();
+    private final CheckpointAppender pieces = new CheckpointAppender();
+
+    public V1JournalConverter(PayloadConverter content) {
+        this.content = content;
+    }
+
+    /** Whether the folder has a journal of version 1, and no file of another one. */
+    public static boolean isIn(Path folder) throws IOException {
+        Map<String, Integer> versions = JournalVersions.read(folder);
+        return Set.copyOf(versions.values()).equals(Set.of(VERSION));
+    }
+
+    /** Only reads the first folder. The second one is durable when this returns. */
+    public void convert(Path from, Path to) throws IOException {
+        try (FileStorage source = new DiskStorage(from, 1);
+                FileStorage target = new DiskStorage(to, 1)) {
+            List<String> names = source.list();
+            int done = 0;
+            for (String name : names) {
+                if (JournalVersions.magic(name) != 0) {
+                    convert(source.open(name), target.open(name));
+                } else if (WalFile.isSpare(name)) {
+                    // Its name keeps the sequence number from being used again.
+                    target.open(name);
+                }
+                if (++done % FILES_PER_LINE == 0) {
+                    LOG.info("converted {} of {} files of the journal", done, names.size());
+                }
+            }
+            target.syncFolder();
+        } catch (FsyncFailedException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private void convert(LogFile from, LogFile to) throws IOException, FsyncFailedException {
+        long magic = JournalVersions.magic(from.name());
+        long number = Long.parseLong(from.name().substring(from.name().indexOf('-') + 1), 16);
+        LogFileHeader header = LogFileHeader.read(from, magic, VERSION);
+        if (header != null) {
+            header.write(to);
+        }
+        window.reset();
+        if (magic == LogFileHeader.MANIFEST) {
+            copyManifest(from, to, Positions.inLog(number, 0));
+        } else if (magic == LogFileHeader.LOG) {
+            copyRecords(from, to, Positions.inLog(number, 0));
+        } else {
+            copyRecords(from, to, Positions.inSegment(number, 0));
+        }
+    }
+
+    private void copyRecords(LogFile from, LogFile to, long base) throws IOException, FsyncFailedException {
+        boolean isLog = !Positions.isInSegment(base);
+        long size = from.size();
+        long offset = LogFileHeader.BYTES;
+        FileAppender out = new FileAppender(to, base, offset);
+        while (offset >= 0 && offset < size) {
+            ByteBuffer payload = window.record(from, base, offset, FileWindow.BYTES);
+            if (payload == null) {
+                // A log file ends with the records of its earlier use. Marks are cheap to look for among those.
+                offset = isLog ? window.findMark(from, base, offset, size) : window.next(from, base, offset, size);
+                out.skipTo(Math.max(offset, out.end()));
+                continue;
+            }
+            int type = window.type();
+            if (isLog && type <= Journal.TYPE_MAX) {
+                type = content.record(window.stream(), type, payload.slice());
+            }
+            offset += window.size();
+            out.add(window.stream(), type, window.metaBytes(), payload);
+            out.flushIfDue();
+        }
+        out.force();
+    }
+
+    private void copyManifest(LogFile from, LogFile to, long base) throws IOException, FsyncFailedException {
+        long size = from.size();
+        long offset = LogFileHeader.BYTES;
+        FileAppender out = new FileAppender(to, base, offset);
+        while (offset >= 0 && offset < size) {
+            ByteBuffer payload = window.record(from, base, offset, FileWindow.BYTES);
+            if (payload == null) {
+                offset = window.next(from, base, offset, size);
+                out.skipTo(out.end() + Long.BYTES);
+            } else if (window.type() == RecordFraming.CHECKPOINT) {
+                offset += window.size();
+                offset += RecordFraming.aligned(copyCheckpoint(payload, from, offset, out));
+            } else {
+                offset += window.size();
+                out.add(window.stream(), window.type(), 0, payload);
+            }
+        }
+        out.force();
+    }
+
+    /** Returns the length of the state, which is at the offset. */
+    private int copyCheckpoint(ByteBuffer head, LogFile from, long offset, FileAppender out)
+            throws IOException, FsyncFailedException {
+        long stream = window.stream();
+        long through = head.getLong();
+        long since = head.getLong();
+        ByteBuffer state = ByteBuffer.allocate(head.getInt());
+        from.read(state, offset);
+        CRC32C crc = new CRC32C();
+        crc.update(state.clear());
+        if ((int) crc.getValue() == head.getInt()) {
+            content.checkpoint(stream, state.clear());
+            pieces.write(out, stream, through, since, sink -> sink.accept(state.clear()));
+        } else {
+            new Checkpoint(through, since, 0, 0, 0).withoutState(out.end()).write(out, stream);
+        }
+        return state.capacity();
+    }
+}

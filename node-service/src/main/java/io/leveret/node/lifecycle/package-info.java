@@ -1,5 +1,0 @@
-/** How a node joins, leaves, is forced to boot, drains and stops. A join starts at {@link io.leveret.node.lifecycle.ClusterJoin}. */
-@NullMarked
-package io.leveret.node.lifecycle;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,51 @@
+package io.leveret.node.log;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.turbo.TurboFilter;
+import ch.qos.logback.core.spi.FilterReply;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Marker;
+
+/**
+ * Hides the stack traces that libraries log for failures which are part of their protocols, unless the level is debug. The other
+ * errors of the same loggers stay. Any thread.
+ */
+final class ExpectedExceptionFilter extends TurboFilter {
+    private static final List<ExpectedFailure> ALL = List.of(
+            // The Raft leader has reached a node that is starting or stopping, and retries.
+            new ExpectedFailure("org.apache.ratis.server", "ServerNotReadyException"),
+            // The Raft leader has resent entries while the first attempt still ran. The second is refused, and retried.
+            new ExpectedFailure("org.apache.ratis.server", "SegmentedRaftLog: Already running a method"),
+            // The caller has timed out, or its node is down.
+            new ExpectedFailure("org.apache.ratis.thirdparty", "Stream closed before write could take place"),
+            // The connection to a lost Raft leader was closed while a request began. That fails, like those under way.
+            new ExpectedFailure("org.apache.ratis.grpc.client", "call was cancelled"),
+            // In a partition Hazelcast refuses requests from members that it has removed. They merge again later.
+            new ExpectedFailure("com.hazelcast.internal.cluster.impl.operations", "java.lang.Illegal"),
+            // The other end of such a refusal. We deserialise no exception, so its request times out instead.
+            new ExpectedFailure(
+                    "com.hazelcast.spi.impl.operationservice.impl.InboundResponseHandler",
+                    "Resolving class java.lang.Illegal"));
+
+    /** @param exception a part of its class name or message */
+    private record ExpectedFailure(String loggers, String exception) {}
+
+    @Override
+    public FilterReply decide(
+            @Nullable Marker marker,
+            Logger logger,
+            Level level,
+            @Nullable String format,
+            Object @Nullable [] arguments,
+            @Nullable Throwable thrown) {
+        Object last = arguments == null || arguments.length == 0 ? thrown : arguments[arguments.length - 1];
+        boolean isHidden = last instanceof Throwable failure
+                && ALL.stream()
+                        .anyMatch(each -> logger.getName().startsWith(each.loggers)
+                                && failure.toString().contains(each.exception))
+                && !logger.getLoggerContext().getLogger(Logger.ROOT_LOGGER_NAME).isDebugEnabled();
+        return isHidden ? FilterReply.DENY : FilterReply.NEUTRAL;
+    }
+}

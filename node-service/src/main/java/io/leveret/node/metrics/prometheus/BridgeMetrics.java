@@ -1,0 +1,67 @@
+package io.leveret.node.metrics.prometheus;
+
+import io.leveret.model.view.BridgeSummary;
+import io.leveret.node.bridge.BridgeManager;
+import io.leveret.node.bridge.BridgeProgress;
+import io.leveret.node.bridge.plan.BridgePlan;
+import io.prometheus.metrics.model.snapshots.Labels;
+import java.util.Collections;
+import java.util.List;
+
+/** The shovels, federation links and migration bridges that this node runs. Any thread. */
+record BridgeMetrics(BridgeManager bridges) {
+    void write(MetricSelection selection, MetricsWriter out) {
+        out.general()
+                .labelled(bridges.summaries(), each -> Labels.of("kind", each.kind()))
+                .gauge("leveret_bridges", "Shovels, federation links and migration bridges here", BridgeSummary::total)
+                .gauge("leveret_bridges_down", "Bridges whose last attempt has failed", BridgeSummary::down)
+                .gauge("leveret_bridges_blocked", "Bridges whose target accepts no messages", BridgeSummary::blocked);
+        out.general()
+                .gauge(
+                        "leveret_cluster_bridges_invalid",
+                        "Definitions of bridges that cannot run anywhere",
+                        bridges.unplanned().size());
+        List<String> links = bridges.here().stream()
+                .filter(each -> each.plan().label().kind() == BridgePlan.Kind.FEDERATION)
+                .map(each -> each.progress().isDown()
+                        ? "error"
+                        : each.progress().state() == BridgeProgress.State.RUNNING ? "running" : "starting")
+                .toList();
+        out.general()
+                .labelled(List.of("starting", "running", "error"), status -> Labels.of("status", status))
+                .gauge(
+                        "rabbitmq_federation_links",
+                        "Federation links here",
+                        status -> Collections.frequency(links, status));
+        List<BridgeManager.RunningBridge> selected = bridges.here().stream()
+                .filter(each -> selection.hasVhost(each.plan().label().vhost().value()))
+                .toList();
+        out.family(MetricFamily.BRIDGE_METRICS)
+                .objects(selected, each -> labels(each.plan().label()))
+                .gauge(
+                        "leveret_bridge_down",
+                        "1 if the last attempt has failed",
+                        each -> each.progress().isDown() ? 1 : 0)
+                .gauge(
+                        "leveret_bridge_messages_held",
+                        "Messages taken and not yet confirmed",
+                        BridgeManager.RunningBridge::held)
+                .counter(
+                        "leveret_bridge_messages_moved_total",
+                        "Messages that the target has accepted",
+                        each -> each.progress().moved(),
+                        bridges.moved());
+    }
+
+    private static Labels labels(BridgePlan.Label label) {
+        return Labels.of(
+                "kind",
+                label.kind().word(),
+                "vhost",
+                label.vhost().value(),
+                "name",
+                label.name(),
+                "upstream",
+                label.upstream());
+    }
+}

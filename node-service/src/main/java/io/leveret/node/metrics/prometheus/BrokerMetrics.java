@@ -1,0 +1,108 @@
+package io.leveret.node.metrics.prometheus;
+
+import io.leveret.model.QueueName;
+import io.leveret.node.bridge.BridgeManager;
+import io.leveret.node.broker.auth.Authenticator;
+import io.leveret.node.broker.queue.QueueStatistics;
+import io.leveret.node.clients.ConnectionRegistry;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.replication.LocalReplicas;
+import io.leveret.node.cluster.replication.ReplicaStatistics;
+import io.leveret.node.cluster.replication.ReplicationStatus;
+import io.leveret.node.crosscluster.ReplicationLinks;
+import io.leveret.node.journal.Journal;
+import io.leveret.node.metrics.LocalStatistics;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** The metrics of one run of the broker. They come from this node alone, so they need no majority. Any thread. */
+public final class BrokerMetrics {
+    private final LocalStatistics figures;
+    private final MetadataStore store;
+    private final LocalReplicas replicas;
+    private final ConnectionRegistry clients;
+    private final NodeMetrics node;
+    private final MirrorMetrics mirrors;
+    private final BridgeMetrics bridges;
+    private final StandbyMetrics standby;
+
+    /** Begins to count. Call it when the metadata is up to date, because a log that is replayed would count again. */
+    public BrokerMetrics(
+            LocalStatistics figures,
+            MetadataStore store,
+            LocalReplicas replicas,
+            ConnectionRegistry clients,
+            Journal journal,
+            Authenticator logins,
+            BridgeManager bridges,
+            ReplicationLinks links) {
+        this.standby = new StandbyMetrics(links);
+        this.bridges = new BridgeMetrics(bridges);
+        this.figures = figures;
+        this.store = store;
+        this.replicas = replicas;
+        this.clients = clients;
+        PlacementCounts changes = new PlacementCounts(store.localNode());
+        store.addListener(changes);
+        this.node = new NodeMetrics(figures, clients, journal, logins);
+        this.mirrors = new MirrorMetrics(store, replicas, changes);
+    }
+
+    /** Asks the event loops, and blocks until they have answered. */
+    Scrape scrape(MetricSelection selection, Duration longest)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        var connections = clients.connections().toCompletableFuture();
+        var channels = clients.channels().toCompletableFuture();
+        var readings = replicas.readings().toCompletableFuture();
+        CompletableFuture.allOf(connections, channels, readings).get(longest.toNanos(), TimeUnit.NANOSECONDS);
+        ClusterImage image = store.cluster();
+        List<QueueMetricsSnapshot> queues = new ArrayList<>();
+        Map<QueueName, Long> abandoned = new HashMap<>();
+        for (ReplicaStatistics each : readings.join()) {
+            QueuePlacement placement = image.placement(each.incarnation());
+            if (placement == null
+                    || !selection.hasVhost(placement.queue().vhost().value())) {
+                continue;
+            }
+            QueueStatistics statistics = each.statistics();
+            ReplicationStatus status = each.status();
+            if (statistics != null && status != null) {
+                queues.add(new QueueMetricsSnapshot(
+                        placement, statistics, status, figures.consumerCapacity(placement.queue(), statistics)));
+            } else if (placement.isAbandoned(store.localNode())) {
+                abandoned.put(placement.queue(), each.held());
+            }
+        }
+        return new Scrape(
+                image,
+                connections.join().stream()
+                        .filter(each -> selection.hasVhost(each.vhost()))
+                        .toList(),
+                channels.join().stream()
+                        .filter(each -> selection.hasVhost(each.vhost()))
+                        .toList(),
+                queues,
+                abandoned);
+    }
+
+    void write(Scrape scrape, MetricSelection selection, MetricsWriter out) {
+        node.write(scrape, out);
+        new ClientMetrics(clients.totals()).write(scrape, out);
+        new QueueMetrics(clients.totals(), replicas.totals()).write(scrape, out);
+        mirrors.write(scrape, out);
+        bridges.write(selection, out);
+        standby.write(selection, out);
+        if (selection.isDetailed()) {
+            DefinitionMetrics.write(scrape.image().definitions(), selection, out);
+        }
+    }
+}

@@ -1,0 +1,241 @@
+package io.leveret.node.metrics.prometheus;
+
+import com.rabbitmq.client.AMQP;
+import io.leveret.node.broker.auth.LoginAttempts;
+import io.leveret.node.clients.ChannelStatistics;
+import io.leveret.node.clients.ClientTotals;
+import io.leveret.node.clients.ClientTotals.Total;
+import io.leveret.node.clients.ConnectionStatistics;
+import io.prometheus.metrics.model.snapshots.Labels;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
+
+/** The metrics of the connections and channels of this node, wherever their queues are led. Any thread. */
+record ClientMetrics(ClientTotals totals) {
+    private static final Labels AMQP = Labels.of("protocol", LoginAttempts.AMQP);
+
+    /** The counts of a channel for one exchange or queue. */
+    private record ChannelCounts<T>(ChannelStatistics channel, T counts) {}
+
+    void write(Scrape scrape, MetricsWriter out) {
+        connections(scrape.connections(), out);
+        channels(scrape.channels(), out);
+        publishes(scrape.channels(), out);
+        deliveries(scrape.channels(), out);
+        globalPublishes(scrape.channels(), out);
+        globalDeliveries(out);
+    }
+
+    private void connections(List<ConnectionStatistics> connections, MetricsWriter out) {
+        // RabbitMQ calls the label of a connection "channel", too.
+        Function<ConnectionStatistics, Labels> labels = each -> Labels.of("channel", each.name());
+        out.general().gauge("rabbitmq_connections", "Open connections", connections.size());
+        out.family(MetricFamily.CONNECTION_COARSE_METRICS)
+                .objects(connections, labels)
+                .counter(
+                        "rabbitmq_connection_incoming_bytes_total",
+                        "Bytes from clients",
+                        ConnectionStatistics::receivedBytes,
+                        totals.get(Total.RECEIVED_BYTES))
+                .counter(
+                        "rabbitmq_connection_outgoing_bytes_total",
+                        "Bytes to clients",
+                        ConnectionStatistics::sentBytes,
+                        totals.get(Total.SENT_BYTES));
+        out.family(MetricFamily.CONNECTION_METRICS)
+                .objects(connections, labels)
+                .counter(
+                        "rabbitmq_connection_incoming_packets_total",
+                        "Frames from clients",
+                        ConnectionStatistics::receivedFrames,
+                        totals.get(Total.RECEIVED_FRAMES))
+                .counter(
+                        "rabbitmq_connection_outgoing_packets_total",
+                        "Frames to clients",
+                        ConnectionStatistics::sentFrames,
+                        totals.get(Total.SENT_FRAMES))
+                .gauge(
+                        "rabbitmq_connection_pending_packets",
+                        "Bytes that the socket has not accepted yet",
+                        ConnectionStatistics::sendPendingBytes)
+                .gauge("rabbitmq_connection_channels", "Channels of the connection", ConnectionStatistics::channels);
+    }
+
+    private static void channels(List<ChannelStatistics> channels, MetricsWriter out) {
+        out.general()
+                .gauge("rabbitmq_channels", "Open channels", channels.size())
+                .gauge("rabbitmq_consumers", "Consumers of this node's clients", consumers(channels));
+        out.family(MetricFamily.CHANNEL_METRICS)
+                .objects(channels, each -> Labels.of("channel", each.name()))
+                .gauge(
+                        "rabbitmq_channel_consumers",
+                        "Consumers of the channel",
+                        each -> each.consumers().size())
+                .gauge("rabbitmq_channel_messages_unacked", "Unsettled deliveries", ChannelStatistics::unacked)
+                .gauge(
+                        "rabbitmq_channel_messages_unconfirmed",
+                        "Publishes that wait for a confirm",
+                        ChannelStatistics::unconfirmed)
+                .gauge(
+                        "rabbitmq_channel_messages_uncommitted",
+                        "Publishes that a transaction holds",
+                        ChannelStatistics::uncommitted)
+                .gauge(
+                        "rabbitmq_channel_acks_uncommitted",
+                        "Settlements that a transaction holds",
+                        ChannelStatistics::uncommittedAcks)
+                .gauge("rabbitmq_consumer_prefetch", "Prefetch of each new consumer", ChannelStatistics::prefetch)
+                .gauge("rabbitmq_channel_prefetch", "Prefetch of the whole channel", ChannelStatistics::globalPrefetch);
+    }
+
+    private void publishes(List<ChannelStatistics> channels, MetricsWriter out) {
+        MetricsWriter.Section family = out.family(MetricFamily.CHANNEL_EXCHANGE_METRICS);
+        family.objects(
+                        uses(channels, ChannelStatistics::exchanges),
+                        use -> labels(use.channel).add("exchange", use.counts.exchange()))
+                .counter(
+                        "rabbitmq_channel_messages_published_total",
+                        "Publishes",
+                        use -> use.counts.publishIn(),
+                        totals.get(Total.PUBLISHED))
+                .counter(
+                        "rabbitmq_channel_messages_unroutable_returned_total",
+                        "Mandatory publishes that reached no queue",
+                        use -> use.counts.returned(),
+                        totals.get(Total.RETURNED))
+                .counter(
+                        "rabbitmq_channel_messages_unroutable_dropped_total",
+                        "Other publishes that reached no queue",
+                        use -> use.counts.dropped(),
+                        totals.get(Total.DROPPED));
+        family.objects(channels, ClientMetrics::labels)
+                .counter(
+                        "rabbitmq_channel_messages_confirmed_total",
+                        "Publishes answered with ack or nack",
+                        each -> each.counters().confirmed(),
+                        totals.get(Total.CONFIRMED));
+    }
+
+    private void deliveries(List<ChannelStatistics> channels, MetricsWriter out) {
+        out.family(MetricFamily.CHANNEL_QUEUE_METRICS)
+                .objects(
+                        uses(channels, ChannelStatistics::deliveries),
+                        use -> labels(use.channel).add("queue", use.counts.queue()))
+                .counter(
+                        "rabbitmq_channel_get_ack_total",
+                        "Gets that need an ack",
+                        use -> use.counts.got(),
+                        totals.get(Total.GOT))
+                .counter(
+                        "rabbitmq_channel_get_total",
+                        "Gets that need no ack",
+                        use -> use.counts.gotNoAck(),
+                        totals.get(Total.GOT_NO_ACK))
+                .counter(
+                        "rabbitmq_channel_get_empty_total",
+                        "Gets that found no message",
+                        use -> use.counts.gotEmpty(),
+                        totals.get(Total.GOT_EMPTY))
+                .counter(
+                        "rabbitmq_channel_messages_delivered_ack_total",
+                        "Deliveries that need an ack",
+                        use -> use.counts.delivered(),
+                        totals.get(Total.DELIVERED))
+                .counter(
+                        "rabbitmq_channel_messages_delivered_total",
+                        "Deliveries that need no ack",
+                        use -> use.counts.deliveredNoAck(),
+                        totals.get(Total.DELIVERED_NO_ACK))
+                .counter(
+                        "rabbitmq_channel_messages_redelivered_total",
+                        "Deliveries and gets marked as redelivered",
+                        use -> use.counts.redelivered(),
+                        totals.get(Total.REDELIVERED))
+                .counter(
+                        "rabbitmq_channel_messages_acked_total",
+                        "Messages that clients acked",
+                        use -> use.counts.acked(),
+                        totals.get(Total.ACKED));
+    }
+
+    private void globalPublishes(List<ChannelStatistics> channels, MetricsWriter out) {
+        long publishers = channels.stream()
+                .filter(each -> each.counters().published() > 0)
+                .count();
+        out.general()
+                .labelled(List.of(totals), all -> AMQP)
+                .gauge("rabbitmq_global_publishers", "Open channels that have published", all -> publishers)
+                .gauge("rabbitmq_global_consumers", "Consumers of this node's clients", all -> consumers(channels))
+                .counter("rabbitmq_global_messages_received_total", "Publishes", sum(Total.PUBLISHED))
+                .counter(
+                        "rabbitmq_global_messages_received_confirm_total",
+                        "Publishes in confirm mode",
+                        sum(Total.PUBLISHED_FOR_CONFIRM))
+                .counter("rabbitmq_global_messages_routed_total", "Copies passed to queues", sum(Total.ROUTED))
+                .counter(
+                        "rabbitmq_global_messages_confirmed_total",
+                        "Publishes answered with ack or nack",
+                        sum(Total.CONFIRMED))
+                .counter(
+                        "rabbitmq_global_messages_unroutable_returned_total",
+                        "Mandatory publishes that reached no queue",
+                        sum(Total.RETURNED))
+                .counter(
+                        "rabbitmq_global_messages_unroutable_dropped_total",
+                        "Other publishes that reached no queue",
+                        sum(Total.DROPPED));
+    }
+
+    private void globalDeliveries(MetricsWriter out) {
+        out.general()
+                .labelled(List.of(totals), all -> AMQP.merge(QueueMetrics.TYPE))
+                .counter(
+                        "rabbitmq_global_messages_delivered_total",
+                        "Deliveries and gets",
+                        sum(Total.DELIVERED, Total.DELIVERED_NO_ACK, Total.GOT, Total.GOT_NO_ACK))
+                .counter(
+                        "rabbitmq_global_messages_delivered_consume_manual_ack_total",
+                        "Deliveries that need an ack",
+                        sum(Total.DELIVERED))
+                .counter(
+                        "rabbitmq_global_messages_delivered_consume_auto_ack_total",
+                        "Deliveries that need no ack",
+                        sum(Total.DELIVERED_NO_ACK))
+                .counter(
+                        "rabbitmq_global_messages_delivered_get_manual_ack_total",
+                        "Gets that need an ack",
+                        sum(Total.GOT))
+                .counter(
+                        "rabbitmq_global_messages_delivered_get_auto_ack_total",
+                        "Gets that need no ack",
+                        sum(Total.GOT_NO_ACK))
+                .counter("rabbitmq_global_messages_get_empty_total", "Gets that found no message", sum(Total.GOT_EMPTY))
+                .counter(
+                        "rabbitmq_global_messages_redelivered_total",
+                        "Deliveries and gets marked as redelivered",
+                        sum(Total.REDELIVERED))
+                .counter(
+                        "rabbitmq_global_messages_acknowledged_total", "Messages that clients acked", sum(Total.ACKED));
+    }
+
+    private static ToDoubleFunction<ClientTotals> sum(Total... parts) {
+        return all -> Stream.of(parts).mapToLong(all::get).sum();
+    }
+
+    private static int consumers(List<ChannelStatistics> channels) {
+        return channels.stream().mapToInt(each -> each.consumers().size()).sum();
+    }
+
+    private static Labels labels(ChannelStatistics channel) {
+        return Labels.of("channel", channel.name(), "vhost", channel.vhost());
+    }
+
+    private static <T> List<ChannelCounts<T>> uses(
+            List<ChannelStatistics> channels, Function<ChannelStatistics, List<T>> part) {
+        return channels.stream()
+                .flatMap(channel -> part.apply(channel).stream().map(counts -> new ChannelCounts<>(channel, counts)))
+                .toList();
+    }
+}

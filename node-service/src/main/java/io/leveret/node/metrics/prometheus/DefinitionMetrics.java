@@ -1,0 +1,40 @@
+package io.leveret.node.metrics.prometheus;
+
+import io.leveret.model.ExchangeName;
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.prometheus.metrics.model.snapshots.Labels;
+import java.util.List;
+
+/** The metrics of the cluster's vhosts and exchanges. Any thread. */
+final class DefinitionMetrics {
+    private DefinitionMetrics() {}
+
+    static void write(DefinitionsImage image, MetricSelection selection, MetricsWriter out) {
+        List<VhostName> vhosts = image.vhosts().keySet().stream()
+                .filter(each -> selection.hasVhost(each.value()))
+                .toList();
+        List<ExchangeDefinition> exchanges = vhosts.stream()
+                .flatMap(each -> image.exchanges(each).values().stream())
+                .filter(each -> !each.name().value().isEmpty())
+                .toList();
+        out.ofCluster(MetricFamily.VHOST_STATUS)
+                .labelled(vhosts, each -> Labels.of("vhost", each.value()))
+                .gauge("rabbitmq_cluster_vhost_status", "1 for each vhost, because none stops by itself", each -> 1);
+        out.ofCluster(MetricFamily.EXCHANGE_NAMES)
+                .labelled(exchanges, DefinitionMetrics::labels)
+                .gauge("rabbitmq_cluster_exchange_name", "1 for each exchange", each -> 1);
+        out.ofCluster(MetricFamily.EXCHANGE_BINDINGS)
+                .labelled(exchanges, DefinitionMetrics::labels)
+                .gauge(
+                        "rabbitmq_cluster_exchange_bindings",
+                        "Bindings from the exchange",
+                        each -> image.bindingsFrom(each.name()).size());
+    }
+
+    private static Labels labels(ExchangeDefinition exchange) {
+        ExchangeName name = exchange.name();
+        return Labels.of("vhost", name.vhost().value(), "exchange", name.value(), "type", exchange.type());
+    }
+}

@@ -1,0 +1,65 @@
+package io.leveret.node.metrics.prometheus;
+
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmHeapPressureMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmInfoMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
+import io.micrometer.core.instrument.binder.logging.LogbackMetrics;
+import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
+import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import io.micrometer.core.instrument.config.MeterFilter;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The metrics of the Java virtual machine and of the log, from Micrometer. They are set up by the first scrape, so that a
+ * start does not wait for them. Collections and lines of the log are counted from then on. Any thread.
+ */
+final class JvmMetrics implements AutoCloseable {
+    private @Nullable PrometheusMeterRegistry registry;
+    private List<Runnable> ends = List.of();
+
+    synchronized MetricSnapshots scrape() {
+        if (registry == null) {
+            registry = bind();
+        }
+        return registry.getPrometheusRegistry().scrape();
+    }
+
+    private PrometheusMeterRegistry bind() {
+        PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        // promtool objects to these names.
+        meters.config()
+                .meterFilter(MeterFilter.denyNameStartsWith("process.cpu.time"))
+                .meterFilter(MeterFilter.denyNameStartsWith("system"));
+        JvmGcMetrics collections = new JvmGcMetrics();
+        JvmHeapPressureMetrics pressure = new JvmHeapPressureMetrics();
+        LogbackMetrics lines = new LogbackMetrics();
+        ends = List.of(collections::close, pressure::close, lines::close, meters::close);
+        List<MeterBinder> binders = List.of(
+                collections,
+                pressure,
+                lines,
+                new ClassLoaderMetrics(),
+                new JvmInfoMetrics(),
+                new JvmMemoryMetrics(),
+                new JvmThreadMetrics(),
+                new FileDescriptorMetrics(),
+                new ProcessorMetrics(),
+                new UptimeMetrics());
+        binders.forEach(each -> each.bindTo(meters));
+        return meters;
+    }
+
+    @Override
+    public synchronized void close() {
+        ends.forEach(Runnable::run);
+    }
+}

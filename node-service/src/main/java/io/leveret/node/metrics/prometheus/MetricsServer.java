@@ -1,0 +1,112 @@
+package io.leveret.node.metrics.prometheus;
+
+import io.leveret.model.server.AnyHostName;
+import io.leveret.node.runtime.ListenException;
+import io.leveret.node.tls.TlsFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.coyote.AbstractProtocol;
+import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
+import org.springframework.boot.web.server.Compression;
+import org.springframework.boot.web.server.Ssl;
+import org.springframework.boot.web.server.WebServer;
+import org.springframework.boot.web.server.WebServerException;
+
+/**
+ * The HTTP servers for metrics. They ask for no password, so they share no thread and no socket with the control API.
+ * One thread. Bound: {@link #SCRAPES_MAX} requests at a time, and {@link #SOCKETS_MAX} connections, for each port.
+ */
+public final class MetricsServer implements AutoCloseable {
+    /** Each scrape holds the figures of all queues and channels. Further ones wait. */
+    private static final int SCRAPES_MAX = 3;
+
+    /** These come out of the file descriptors that the AMQP server leaves free. */
+    private static final int SOCKETS_MAX = 64;
+
+    private static final int SILENCE_MILLIS_MAX = 10_000;
+
+    private final List<WebServer> servers = new ArrayList<>();
+    private final JvmMetrics meters = new JvmMetrics();
+
+    /**
+     * Opens the ports.
+     *
+     * @param running the metrics of the broker, while it runs
+     * @param setAside the number of messages that the node has set aside, if it is known
+     * @throws IllegalStateException when a port is taken, or a certificate cannot be used
+     */
+    public MetricsServer(
+            List<MetricsEndpoint> endpoints,
+            Supplier<Optional<BrokerMetrics>> running,
+            Supplier<Optional<Long>> setAside) {
+        for (MetricsEndpoint each : endpoints) {
+            MetricsServlet servlet = new MetricsServlet(each, running, setAside, meters);
+            try {
+                WebServer server = factory(each)
+                        .getWebServer(context ->
+                                context.addServlet("metrics", servlet).addMapping("/*"));
+                servers.add(server);
+                server.start();
+            } catch (WebServerException | IllegalStateException | UncheckedIOException e) {
+                close();
+                String setting = each.tls() == null ? "LEVERET_METRICS_PORT" : "LEVERET_METRICS_TLS_PORT";
+                throw new ListenException(
+                        "metrics", each.address(), e, "Set " + setting + " to another port, or to none");
+            }
+        }
+    }
+
+    private static TomcatServletWebServerFactory factory(MetricsEndpoint endpoint) {
+        TomcatServletWebServerFactory factory =
+                new TomcatServletWebServerFactory(endpoint.address().getPort());
+        factory.setProtocol(AnyHostName.class.getName());
+        factory.setAddress(endpoint.address().getAddress());
+        Compression compression = new Compression();
+        compression.setEnabled(true);
+        factory.setCompression(compression);
+        TlsFiles tls = endpoint.tls();
+        if (tls != null) {
+            factory.setSsl(ssl(tls, endpoint.tlsVersions()));
+        }
+        factory.addConnectorCustomizers(connector -> {
+            AbstractProtocol<?> protocol = (AbstractProtocol<?>) connector.getProtocolHandler();
+            protocol.setMinSpareThreads(1);
+            protocol.setMaxThreads(SCRAPES_MAX);
+            protocol.setMaxConnections(SOCKETS_MAX);
+            protocol.setConnectionTimeout(SILENCE_MILLIS_MAX);
+        });
+        return factory;
+    }
+
+    private static Ssl ssl(TlsFiles files, List<String> versions) {
+        Ssl ssl = new Ssl();
+        ssl.setCertificate(files.certificate().toUri().toString());
+        try {
+            ssl.setCertificatePrivateKey(Objects.requireNonNull(files.pemKey()).read());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        ssl.setEnabledProtocols(versions.toArray(String[]::new));
+        Path authorities = files.authorities();
+        if (authorities != null) {
+            ssl.setTrustCertificate(authorities.toUri().toString());
+            ssl.setClientAuth(Ssl.ClientAuth.NEED);
+        }
+        return ssl;
+    }
+
+    @Override
+    public void close() {
+        for (WebServer each : servers) {
+            each.stop();
+            each.destroy();
+        }
+        meters.close();
+    }
+}

@@ -1,0 +1,214 @@
+package io.leveret.node.metrics.prometheus;
+
+import io.leveret.node.runtime.FaultIsolation;
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import io.prometheus.metrics.model.snapshots.UnknownSnapshot;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes metrics in the text format of Prometheus, as far as a {@link MetricSelection} asks for them and in its form. One
+ * thread. Bound: the series of one metric, because each is written before the next is made.
+ */
+final class MetricsWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(MetricsWriter.class);
+    private static final PrometheusTextFormatWriter FORMAT = PrometheusTextFormatWriter.create();
+
+    private final MetricSelection selection;
+    private final OutputStream out;
+    private int failures;
+
+    MetricsWriter(MetricSelection selection, OutputStream out) {
+        this.selection = selection;
+        this.out = out;
+    }
+
+    /** Metrics that every form has, under the same names. */
+    Section always() {
+        return new Section(true, false);
+    }
+
+    /** Metrics without a family, which the detailed form therefore leaves out. */
+    Section general() {
+        return new Section(!selection.isDetailed(), false);
+    }
+
+    /** Metrics that belong to each of these families. */
+    Section family(MetricFamily... families) {
+        return new Section(selection.hasAny(families), selection.isDetailed());
+    }
+
+    /** Metrics that are the same on all nodes. Only the detailed form has them. */
+    Section ofCluster(MetricFamily family) {
+        return new Section(selection.isDetailed() && selection.hasAny(family), false);
+    }
+
+    /** How many series were left out so far, because their object could not give them. */
+    int failures() {
+        return failures;
+    }
+
+    /** Makes one series. If that fails, the others are still written. */
+    private void attempt(String metric, Object of, Runnable series) {
+        Throwable fault = FaultIsolation.faultOf(series);
+        // One fault may concern every object, at every scrape.
+        if (fault != null && ++failures == 1) {
+            LOG.error("cannot compute the metric {} for {}, so the scrape omits it", metric, of, fault);
+        }
+    }
+
+    /** @throws UncheckedIOException when the client has left */
+    void write(MetricSnapshots metrics) {
+        try {
+            FORMAT.write(out, metrics);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Metrics that are selected together. Those that are not selected write nothing. */
+    final class Section {
+        private final boolean isSelected;
+        private final boolean isRenamed;
+
+        private Section(boolean isSelected, boolean isRenamed) {
+            this.isSelected = isSelected;
+            this.isRenamed = isRenamed;
+        }
+
+        /** Metrics with a value for each of these objects, which the form of sums joins into one. */
+        <T> Rows<T> objects(Collection<T> objects, Function<T, Labels> labels) {
+            boolean isSummed = selection.form() == MetricSelection.Form.SUMS;
+            return new Rows<>(
+                    this, isSelected ? objects : List.of(), isSummed ? each -> Labels.EMPTY : labels, isSummed);
+        }
+
+        /** Metrics that keep their labels in every form. */
+        <T> Rows<T> labelled(Collection<T> rows, Function<T, Labels> labels) {
+            return new Rows<>(this, isSelected ? rows : List.of(), labels, false);
+        }
+
+        Section gauge(String name, String help, double value) {
+            return gauge(name, help, Map.of(Labels.EMPTY, value));
+        }
+
+        Section flag(String name, String help, boolean isSet) {
+            return gauge(name, help, isSet ? 1 : 0);
+        }
+
+        Section counter(String name, String help, double value) {
+            return counter(name, help, Map.of(Labels.EMPTY, value));
+        }
+
+        /** RabbitMQ gives some metrics no type. */
+        Section untyped(String name, String help, Labels labels, boolean isSet) {
+            return emit(UnknownSnapshot.builder()
+                    .name(shown(name))
+                    .help(help)
+                    .dataPoint(new UnknownSnapshot.UnknownDataPointSnapshot(isSet ? 1 : 0, labels, null))
+                    .build());
+        }
+
+        private Section gauge(String name, String help, Map<Labels, Double> series) {
+            GaugeSnapshot.Builder metric =
+                    GaugeSnapshot.builder().name(shown(name)).help(help);
+            series.forEach(
+                    (labels, value) -> metric.dataPoint(new GaugeSnapshot.GaugeDataPointSnapshot(value, labels, null)));
+            return emit(metric.build());
+        }
+
+        private Section counter(String name, String help, Map<Labels, Double> series) {
+            // The writer appends the suffix.
+            CounterSnapshot.Builder metric = CounterSnapshot.builder()
+                    .name(shown(name).replaceFirst("_total$", ""))
+                    .help(help);
+            series.forEach((labels, value) -> attempt(
+                    name,
+                    labels,
+                    () -> metric.dataPoint(new CounterSnapshot.CounterDataPointSnapshot(value, labels, null, 0))));
+            return emit(metric.build());
+        }
+
+        private String shown(String name) {
+            return isRenamed ? name.replaceFirst("_", "_detailed_") : name;
+        }
+
+        private Section emit(MetricSnapshot metric) {
+            if (isSelected) {
+                write(MetricSnapshots.of(metric));
+            }
+            return this;
+        }
+    }
+
+    /** Metrics with a series for each row. A row whose value is NaN has none. */
+    final class Rows<T> {
+        private final Section section;
+        private final List<T> rows = new ArrayList<>();
+        private final List<Labels> labels = new ArrayList<>();
+        private final boolean isSummed;
+
+        private Rows(Section section, Collection<T> rows, Function<T, Labels> labels, boolean isSummed) {
+            this.section = section;
+            this.isSummed = isSummed;
+            for (T row : rows) {
+                attempt("with labels", "an object", () -> {
+                    this.labels.add(labels.apply(row));
+                    this.rows.add(row);
+                });
+            }
+        }
+
+        Rows<T> gauge(String name, String help, ToDoubleFunction<T> value) {
+            return gauge(name, help, value, Double::sum);
+        }
+
+        /** @param join makes one value of two, for a figure whose sum would mean nothing */
+        Rows<T> gauge(String name, String help, ToDoubleFunction<T> value, BinaryOperator<Double> join) {
+            section.gauge(name, help, series(name, value, join));
+            return this;
+        }
+
+        Rows<T> counter(String name, String help, ToDoubleFunction<T> value) {
+            section.counter(name, help, series(name, value, Double::sum));
+            return this;
+        }
+
+        /** @param total the sum with the objects that are gone: Prometheus takes a counter that falls for a restart */
+        Rows<T> counter(String name, String help, ToDoubleFunction<T> value, double total) {
+            section.counter(name, help, isSummed ? Map.of(Labels.EMPTY, total) : series(name, value, Double::sum));
+            return this;
+        }
+
+        private Map<Labels, Double> series(String name, ToDoubleFunction<T> value, BinaryOperator<Double> join) {
+            Map<Labels, Double> series = new HashMap<>();
+            for (int at = 0; at < rows.size(); at++) {
+                T row = rows.get(at);
+                Labels own = labels.get(at);
+                attempt(name, own, () -> {
+                    double figure = value.applyAsDouble(row);
+                    if (!Double.isNaN(figure)) {
+                        series.merge(own, figure, join);
+                    }
+                });
+            }
+            return isSummed && series.isEmpty() ? Map.of(Labels.EMPTY, 0.0) : series;
+        }
+    }
+}

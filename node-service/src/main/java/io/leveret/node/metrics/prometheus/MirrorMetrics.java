@@ -1,0 +1,150 @@
+package io.leveret.node.metrics.prometheus;
+
+import io.leveret.model.NodeName;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.metadata.Promotion;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.replication.LocalReplicas;
+import io.leveret.node.cluster.replication.ReplicationStatus;
+import io.leveret.node.cluster.safety.SafetyAnalysis;
+import io.prometheus.metrics.model.snapshots.Labels;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** Leveret's own metrics: how safe the messages are. Any thread. */
+record MirrorMetrics(MetadataStore store, LocalReplicas replicas, PlacementCounts changes) {
+    /** How far one mirror is behind its leader. */
+    private record Lag(QueueMetricsSnapshot queue, NodeName node, long messages, long bytes, boolean isSynchronising) {
+        static Lag of(QueueMetricsSnapshot queue, NodeName node) {
+            for (ReplicationStatus.Mirror each : queue.replication().mirrors()) {
+                if (each.node().equals(node)) {
+                    return new Lag(
+                            queue,
+                            node,
+                            each.missing() + each.unansweredEvents(),
+                            each.bytesLeft() + each.unansweredBytes(),
+                            each.isSynchronising());
+                }
+            }
+            // Without a session, all that is known is whether the mirror has what was committed.
+            return queue.placement().isInSync(node)
+                    ? new Lag(queue, node, queue.replication().uncommitted(), 0, false)
+                    : new Lag(queue, node, queue.messages(), queue.bytes(), false);
+        }
+    }
+
+    void write(Scrape scrape, MetricsWriter out) {
+        cluster(scrape.image(), out.general());
+        node(out.general());
+        queues(scrape, out.family(MetricFamily.MIRROR_METRICS));
+        mirrors(scrape.queues(), out.family(MetricFamily.MIRROR_METRICS));
+    }
+
+    private static void cluster(ClusterImage image, MetricsWriter.Section out) {
+        Collection<QueuePlacement> queues = image.placements().values();
+        long live = image.nodes().values().stream().filter(ClusterNode::isLive).count();
+        long leaderless = queues.stream().filter(each -> each.leader() == null).count();
+        long abandoned =
+                queues.stream().mapToLong(each -> each.abandoned().size()).sum();
+        long incomplete = new SafetyAnalysis(image)
+                .incomplete().values().stream().flatMap(List::stream).distinct().count();
+        out.gauge("leveret_cluster_nodes", "Nodes of the cluster", image.nodes().size())
+                .gauge("leveret_cluster_nodes_up", "Nodes that the cluster has recorded as up", live)
+                .gauge(
+                        "rabbitmq_unreachable_cluster_peers_count",
+                        "Nodes that the cluster has recorded as down",
+                        image.nodes().size() - live)
+                .gauge("leveret_cluster_queues_leaderless", "Queues that no replica may lead", leaderless)
+                .gauge(
+                        "leveret_cluster_queues_incomplete",
+                        "Queues whose older messages may be only on an absent node",
+                        incomplete)
+                .gauge(
+                        "leveret_cluster_replicas_abandoned",
+                        "Replicas with messages that a leader may lack",
+                        abandoned);
+    }
+
+    private void node(MetricsWriter.Section out) {
+        out.flag("leveret_node_paused", "1 while this node has no majority", !store.hasMajority())
+                .flag("leveret_node_raft_leader", "1 on the Raft leader of the metadata", store.isRaftLeader())
+                .gauge(
+                        "leveret_replicas_faulty",
+                        "Replicas here that are broken or have lost messages",
+                        replicas.faults().size())
+                .counter("leveret_mirror_syncs_total", "Times that a mirror joined an in-sync set", changes.joined())
+                .counter("leveret_mirror_sync_losses_total", "Times that a mirror left an in-sync set", changes.left())
+                .counter(
+                        "leveret_messages_merged_total",
+                        "Messages that came back from abandoned replicas",
+                        replicas.totals().merged());
+        out.labelled(
+                        EnumSet.complementOf(EnumSet.of(Promotion.Kind.NONE)),
+                        kind -> Labels.of("kind", kind.name().toLowerCase(Locale.ROOT)))
+                .counter("leveret_promotions_total", "Times that this node took over a queue", changes::promotions);
+        // A series starts at 0, or increase() would miss the first eviction.
+        out.labelled(store.cluster().nodes().keySet(), node -> Labels.of("mirror", node.value()))
+                .counter(
+                        "leveret_mirror_evictions_total",
+                        "Times that this node evicted the lagging mirrors on a node",
+                        replicas.totals()::evictions);
+    }
+
+    private static void queues(Scrape scrape, MetricsWriter.Section out) {
+        SafetyAnalysis safety = new SafetyAnalysis(scrape.image());
+        out.objects(scrape.queues(), QueueMetricsSnapshot::labels)
+                .gauge("leveret_queue_mirrors", "Mirrors, also on nodes that are down", QueueMetricsSnapshot::mirrors)
+                .gauge(
+                        "leveret_queue_mirrors_in_sync",
+                        "Mirrors with every confirmed message",
+                        QueueMetricsSnapshot::mirrorsInSync)
+                .gauge(
+                        "leveret_queue_unprotected",
+                        "Mirrored queues with no mirror in sync",
+                        queue -> safety.of(queue.placement()).isUnprotected() ? 1 : 0)
+                .gauge(
+                        "leveret_queue_last_commit_age_seconds",
+                        "Time since the last commit",
+                        queue -> seconds(queue.replication().sinceCommit()),
+                        Math::min)
+                .gauge(
+                        "leveret_queue_commit_stall_seconds",
+                        "Time for which events have waited without any commit",
+                        queue -> seconds(queue.replication().stall()),
+                        Math::max);
+        out.objects(
+                        scrape.abandoned().entrySet(),
+                        each -> Labels.of(
+                                "vhost",
+                                each.getKey().vhost().value(),
+                                "queue",
+                                each.getKey().value()))
+                .gauge(
+                        "leveret_queue_messages_abandoned",
+                        "Messages on abandoned replicas of this node",
+                        Map.Entry::getValue);
+    }
+
+    private static void mirrors(List<QueueMetricsSnapshot> queues, MetricsWriter.Section out) {
+        List<Lag> lags = queues.stream()
+                .flatMap(queue -> queue.placement().mirrors().stream().map(node -> Lag.of(queue, node)))
+                .toList();
+        out.objects(lags, lag -> lag.queue.labels().add("mirror", lag.node.value()))
+                .gauge("leveret_mirror_lag_messages", "Messages and events that a mirror lacks", Lag::messages)
+                .gauge("leveret_mirror_lag_bytes", "Estimated size of what a mirror lacks", Lag::bytes)
+                .gauge(
+                        "leveret_mirror_synchronising",
+                        "Mirrors that are getting older messages",
+                        lag -> lag.isSynchronising ? 1 : 0);
+    }
+
+    private static double seconds(Duration time) {
+        return time.toMillis() / 1000.0;
+    }
+}

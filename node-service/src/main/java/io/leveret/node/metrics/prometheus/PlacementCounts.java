@@ -1,0 +1,54 @@
+package io.leveret.node.metrics.prometheus;
+
+import io.leveret.model.NodeName;
+import io.leveret.node.cluster.metadata.ClusterDelta;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.MetadataListener;
+import io.leveret.node.cluster.metadata.Promotion;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.LongAdder;
+
+/** Counts changes of leaders and mirrors. Each counts on the node that leads the queue after it. Any thread. */
+final class PlacementCounts implements MetadataListener {
+    private final NodeName self;
+    private final LongAdder joined = new LongAdder();
+    private final LongAdder left = new LongAdder();
+    private final AtomicLongArray promotions = new AtomicLongArray(Promotion.Kind.values().length);
+
+    PlacementCounts(NodeName self) {
+        this.self = self;
+    }
+
+    @Override
+    public void changed(ClusterDelta delta, ClusterImage image) {
+        for (ClusterDelta.PlacementChange change : delta.placements()) {
+            QueuePlacement before = change.before();
+            QueuePlacement after = change.after();
+            if (before != null && after != null && after.isLedBy(self)) {
+                for (NodeName mirror : after.mirrors()) {
+                    if (before.isInSync(mirror) != after.isInSync(mirror)) {
+                        (after.isInSync(mirror) ? joined : left).increment();
+                    }
+                }
+            }
+        }
+        for (Promotion each : delta.promotions()) {
+            if (self.equals(each.to())) {
+                promotions.incrementAndGet(each.kind().ordinal());
+            }
+        }
+    }
+
+    long joined() {
+        return joined.sum();
+    }
+
+    long left() {
+        return left.sum();
+    }
+
+    long promotions(Promotion.Kind kind) {
+        return promotions.get(kind.ordinal());
+    }
+}

@@ -1,0 +1,20 @@
+package io.leveret.node.metrics.prometheus;
+
+import io.leveret.model.QueueName;
+import io.leveret.node.clients.ChannelStatistics;
+import io.leveret.node.clients.ConnectionStatistics;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What the event loops have answered for one request, of the vhosts that it selects.
+ *
+ * @param abandoned the number of messages on each abandoned replica of this node
+ */
+record Scrape(
+        ClusterImage image,
+        List<ConnectionStatistics> connections,
+        List<ChannelStatistics> channels,
+        List<QueueMetricsSnapshot> queues,
+        Map<QueueName, Long> abandoned) {}

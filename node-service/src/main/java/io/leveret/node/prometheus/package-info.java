@@ -1,8 +1,0 @@
-/**
- * The metrics of a node for Prometheus: see docs/operating/monitoring.md. For each request {@code BrokerMetrics} takes
- * a {@code Scrape}, and the classes that are named after a topic write its figures to an {@code Exposition}.
- */
-@NullMarked
-package io.leveret.node.prometheus;
-
-import org.jspecify.annotations.NullMarked;

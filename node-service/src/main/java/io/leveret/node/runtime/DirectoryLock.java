@@ -1,0 +1,60 @@
+package io.leveret.node.runtime;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Prevents a second node from using the same data folder, in this process or another one. The operating system releases
+ * the lock when the process ends.
+ */
+public final class DirectoryLock implements AutoCloseable {
+    private static final String NAME = "lock";
+
+    private final FileChannel channel;
+
+    private DirectoryLock(FileChannel channel) {
+        this.channel = channel;
+    }
+
+    /**
+     * Creates the folder if necessary and locks it.
+     *
+     * @throws IOException when another node has locked the folder
+     */
+    public static DirectoryLock take(Path folder) throws IOException {
+        // The last process may have been killed between a rename and its fsync.
+        AtomicFile.fsyncFolder(FileTree.createFolders(folder));
+        FileChannel channel =
+                FileChannel.open(folder.resolve(NAME), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileLock lock = null;
+        try {
+            lock = tryLock(channel);
+        } finally {
+            if (lock == null) {
+                channel.close();
+            }
+        }
+        if (lock == null) {
+            throw new IOException("the data directory " + folder + " is locked by another node");
+        }
+        return new DirectoryLock(channel);
+    }
+
+    private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
+        try {
+            return channel.tryLock();
+        } catch (OverlappingFileLockException e) {
+            return null;
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        channel.close();
+    }
+}

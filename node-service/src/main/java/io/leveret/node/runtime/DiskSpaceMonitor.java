@@ -1,0 +1,117 @@
+package io.leveret.node.runtime;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Watches the free disk space of the data folder, and raises an alarm before writes fail. The alarm blocks publishers,
+ * so that consumers have space to settle messages. The limit must leave enough space for the journal to release its
+ * log, which takes a few log files.
+ *
+ * <p>States: well, low. The state is low when less than the limit is free. It is well again when the limit and a tenth
+ * more are free, so that the alarm does not flap.
+ */
+public final class DiskSpaceMonitor implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskSpaceMonitor.class);
+    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Reads the free space of the disk with the data folder, in bytes. */
+    @FunctionalInterface
+    public interface FreeSpaceSource {
+        long freeBytes() throws IOException;
+    }
+
+    /** Hears of changes, on the thread of the watch. It must not block. */
+    @FunctionalInterface
+    public interface Listener {
+        void diskIsLow(boolean isLow, long freeBytes);
+    }
+
+    private final FreeSpaceSource space;
+    private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+    private volatile long lowBytes;
+    private volatile boolean isLow;
+    private volatile long freeBytes;
+    private volatile @Nullable Worker worker;
+
+    /** @param lowBytes free space below which the alarm is raised */
+    public DiskSpaceMonitor(FreeSpaceSource space, long lowBytes) {
+        this.space = space;
+        this.lowBytes = lowBytes;
+    }
+
+    /** Creates a watch of the disk with this folder. */
+    public static DiskSpaceMonitor ofFolder(Path folder, long lowBytes) {
+        return new DiskSpaceMonitor(() -> Files.getFileStore(folder).getUsableSpace(), lowBytes);
+    }
+
+    public void addListener(Listener listener) {
+        listeners.add(listener);
+    }
+
+    /** Starts to check once a second. Called once. */
+    public void start(FaultHandler faults) {
+        worker = Worker.start(
+                "resources",
+                () -> {
+                    check();
+                    return INTERVAL_NANOS;
+                },
+                faults);
+    }
+
+    /** Sets the limit. It applies from the next check on, which follows at once. */
+    public void setLowBytes(long lowBytes) {
+        this.lowBytes = lowBytes;
+        Worker running = worker;
+        if (running != null) {
+            running.ring();
+        }
+    }
+
+    public long lowBytes() {
+        return lowBytes;
+    }
+
+    public boolean isLow() {
+        return isLow;
+    }
+
+    /** The free space at the last check, in bytes. */
+    public long freeBytes() {
+        return freeBytes;
+    }
+
+    /** Checks the disk. The state stays the same when the free space cannot be read. */
+    void check() {
+        try {
+            freeBytes = space.freeBytes();
+        } catch (IOException e) {
+            LOG.warn("cannot read the free disk space", e);
+            return;
+        }
+        long limit = lowBytes;
+        boolean wasLow = isLow;
+        boolean nowLow = wasLow ? freeBytes < limit + limit / 10 : freeBytes < limit;
+        if (nowLow != wasLow) {
+            isLow = nowLow;
+            LOG.warn("disk alarm {}: {} bytes free, limit {}", nowLow ? "set" : "cleared", freeBytes, limit);
+            listeners.forEach(each -> each.diskIsLow(nowLow, freeBytes));
+        }
+    }
+
+    @Override
+    public void close() {
+        Worker running = worker;
+        if (running != null) {
+            running.close();
+        }
+    }
+}

@@ -1,0 +1,24 @@
+package io.leveret.node.runtime;
+
+import org.jspecify.annotations.Nullable;
+
+/** Runs the work for one object, whose fault must not reach the others. A lack of memory concerns all, and passes. */
+public final class FaultIsolation {
+    private FaultIsolation() {}
+
+    /** Runs the work. @return what it has thrown; null when it has completed */
+    @SuppressWarnings("IllegalCatch") // here a fault of one object ends
+    public static @Nullable Throwable faultOf(Runnable work) {
+        try {
+            work.run();
+            return null;
+        } catch (RuntimeException | StackOverflowError | AssertionError | LinkageError e) {
+            return e;
+        }
+    }
+
+    /** The fault for an operator. Its message stays in the log, because it may quote a password. */
+    public static String reason(Throwable fault) {
+        return "an unexpected error (" + fault.getClass().getSimpleName() + "): see the log";
+    }
+}

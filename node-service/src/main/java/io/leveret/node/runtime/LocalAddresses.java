@@ -1,0 +1,152 @@
+package io.leveret.node.runtime;
+
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the addresses of this machine by host name. A container has a new address after each start. So names are
+ * resolved at each start, and the addresses are never stored.
+ */
+public final class LocalAddresses {
+    /** The name of a container may become resolvable some seconds after its process starts. */
+    private static final long LOOK_UP_NANOS_MAX = Duration.ofSeconds(20).toNanos();
+
+    private static final long PAUSE_MILLIS = 500;
+
+    /** Resolves names, and knows the addresses of this machine. */
+    interface Network {
+        /** Resolves a name or a literal address. */
+        InetAddress[] lookUp(String host) throws UnknownHostException;
+
+        /** Whether a socket can listen on this address. */
+        boolean isHere(InetAddress address);
+
+        /** Waits before the next attempt. */
+        void pause() throws InterruptedException;
+    }
+
+    private final Network network;
+    private final NodeClock clock;
+
+    LocalAddresses(Network network, NodeClock clock) {
+        this.network = network;
+        this.clock = clock;
+    }
+
+    /** Uses the operating system. */
+    public static LocalAddresses ofThisMachine() {
+        return new LocalAddresses(new SystemNetwork(), new SystemClock());
+    }
+
+    /**
+     * The address of a host on this machine. If it has an IPv4 and an IPv6 address, the first one is used. Blocks for
+     * up to 20 seconds while the name does not resolve to this machine.
+     *
+     * @param host a name, or an address; an IPv6 address may be in brackets
+     * @throws UnknownHostException when no address of the host is on this machine, or when several are; the message
+     *     gives the reason
+     */
+    public String find(String host) throws UnknownHostException {
+        return only(host, await(host));
+    }
+
+    /** As {@link #find}, but of several addresses the first counts, which is the one that a local caller gets. */
+    public String findFirst(String host) throws UnknownHostException {
+        return await(host).get(0).getHostAddress();
+    }
+
+    private List<InetAddress> await(String host) throws UnknownHostException {
+        long start = clock.nanoTime();
+        while (true) {
+            Resolution found = look(host);
+            if (!found.here().isEmpty()) {
+                return found.here();
+            }
+            if (isLiteral(host) || clock.nanoTime() - start >= LOOK_UP_NANOS_MAX || !pause()) {
+                throw new UnknownHostException(
+                        found.all().isEmpty()
+                                ? "cannot resolve host " + host
+                                : host + elsewhere(host, found.all()) + " is not an address of this machine");
+            }
+        }
+    }
+
+    /** @param here the addresses that belong to this machine */
+    private record Resolution(List<InetAddress> all, List<InetAddress> here) {}
+
+    private Resolution look(String host) {
+        try {
+            List<InetAddress> all = List.of(network.lookUp(host));
+            return new Resolution(all, all.stream().filter(network::isHere).toList());
+        } catch (UnknownHostException e) {
+            return new Resolution(List.of(), List.of());
+        }
+    }
+
+    private boolean pause() {
+        try {
+            network.pause();
+            return true;
+        } catch (InterruptedException e) {
+            Interruption.keep();
+            return false;
+        }
+    }
+
+    /**
+     * Refuses several addresses. A container in two networks has two addresses under one name, and the other nodes can
+     * reach only one of them.
+     */
+    private static String only(String host, List<InetAddress> here) throws UnknownHostException {
+        List<InetAddress> preferred =
+                here.stream().filter(Inet4Address.class::isInstance).toList();
+        List<InetAddress> candidates = preferred.isEmpty() ? here : preferred;
+        if (candidates.size() > 1) {
+            throw new UnknownHostException(host + " has several addresses here, " + text(candidates)
+                    + "; give the one to listen on, or a name that only this one has");
+        }
+        return candidates.get(0).getHostAddress();
+    }
+
+    private static boolean isLiteral(String host) {
+        return host.indexOf(':') >= 0 || host.matches("[0-9.]+");
+    }
+
+    private static String elsewhere(String host, List<InetAddress> all) {
+        return isLiteral(host) ? "" : " (" + text(all) + ")";
+    }
+
+    private static String text(List<InetAddress> addresses) {
+        return addresses.stream().map(InetAddress::getHostAddress).collect(Collectors.joining(", "));
+    }
+
+    private static final class SystemNetwork implements Network {
+        @Override
+        public InetAddress[] lookUp(String host) throws UnknownHostException {
+            return Arrays.stream(InetAddress.getAllByName(host)).distinct().toArray(InetAddress[]::new);
+        }
+
+        @Override
+        public boolean isHere(InetAddress address) {
+            try {
+                return address.isAnyLocalAddress()
+                        || address.isLoopbackAddress()
+                        || NetworkInterface.getByInetAddress(address) != null;
+            } catch (SocketException e) {
+                return false;
+            }
+        }
+
+        @Override
+        public void pause() throws InterruptedException {
+            Thread.sleep(PAUSE_MILLIS);
+        }
+    }
+}

@@ -1,0 +1,158 @@
+package io.leveret.node.runtime;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Watches the memory of the process and the free heap after a collection, and raises an alarm. The alarm blocks
+ * publishers, so that consumers have memory to settle messages.
+ *
+ * <p>States: well, high. The state is high when the process uses more than the limit, or when a collection leaves less
+ * than a fifth of the heap free. Unused parts of the heap do not count, because they are returned only in quiet times.
+ *
+ * <p>The default limit is two fifths of the machine's memory, as in RabbitMQ, or more if the maximum heap is larger. An
+ * explicit limit is used as it is.
+ */
+public final class MemoryMonitor implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MemoryMonitor.class);
+    private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final double DEFAULT_FRACTION = 0.4;
+    /** The default limit never exceeds this fraction of the memory. */
+    private static final double DEFAULT_FRACTION_MAX = 0.8;
+    /** The memory for classes, compiled code, threads and socket buffers. */
+    private static final long BESIDE_THE_HEAP_BYTES = 256L << 20;
+    /**
+     * Blocked publishers allocate nothing, so no collection would run by itself. The watch runs one after this number
+     * of checks.
+     */
+    private static final int LOOKS_PER_COLLECTION = 10;
+
+    /** Hears of changes, on the thread of the watch. It must not block. */
+    @FunctionalInterface
+    public interface Listener {
+        void memoryIsHigh(boolean isHigh);
+    }
+
+    private final MemoryReadings readings;
+    private final long physicalBytes;
+    private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+    private volatile long limitBytes;
+    private volatile long usedBytes;
+    private volatile boolean isHigh;
+    /** Number of checks since the memory was found to be high. Only the thread of the watch accesses it. */
+    private int highLooks;
+
+    private volatile @Nullable Worker worker;
+
+    /** Creates a watch of this process. */
+    public MemoryMonitor() {
+        this(new ProcessMemory());
+    }
+
+    MemoryMonitor(MemoryReadings readings) {
+        this.readings = readings;
+        physicalBytes = readings.physicalBytes();
+        long meant = Math.min(
+                (long) (physicalBytes * DEFAULT_FRACTION_MAX), readings.heapBytesMax() + BESIDE_THE_HEAP_BYTES);
+        limitBytes = Math.max((long) (physicalBytes * DEFAULT_FRACTION), meant);
+    }
+
+    public void addListener(Listener listener) {
+        listeners.add(listener);
+    }
+
+    /** Starts to check twice a second. Called once. */
+    public void start(FaultHandler faults) {
+        worker = Worker.start(
+                "memory",
+                () -> {
+                    check();
+                    return INTERVAL_NANOS;
+                },
+                faults);
+    }
+
+    /**
+     * Sets the limit as a fraction of the machine's memory. It applies from the next check on, which follows at once.
+     */
+    public void setFraction(double fraction) {
+        setLimitBytes((long) (physicalBytes * fraction));
+    }
+
+    public void setLimitBytes(long bytes) {
+        limitBytes = bytes;
+        Worker running = worker;
+        if (running != null) {
+            running.ring();
+        }
+    }
+
+    /** The memory of the machine in bytes, or the limit of the container if that is lower. */
+    public long physicalBytes() {
+        return physicalBytes;
+    }
+
+    public long limitBytes() {
+        return limitBytes;
+    }
+
+    /** The memory that the process used at the last check, in bytes. */
+    public long usedBytes() {
+        return usedBytes;
+    }
+
+    public boolean isHigh() {
+        return isHigh;
+    }
+
+    /** Checks the memory. */
+    void check() {
+        boolean nowHigh = look();
+        if (nowHigh != isHigh) {
+            isHigh = nowHigh;
+            LOG.warn(
+                    "memory alarm {}: {} bytes used, limit {}{}",
+                    nowHigh ? "set" : "cleared",
+                    usedBytes,
+                    limitBytes,
+                    readings.isHeapFull() ? "; the heap is full" : "");
+            listeners.forEach(each -> each.memoryIsHigh(nowHigh));
+        }
+    }
+
+    private boolean look() {
+        if (!isOver()) {
+            highLooks = 0;
+            return false;
+        }
+        highLooks++;
+
+        boolean isUnproven = !isHigh && readings.isHeapFull();
+        if (highLooks < LOOKS_PER_COLLECTION && !isUnproven) {
+            return true;
+        }
+        highLooks = 0;
+        if (!readings.isHeapFull() && usedBytes - readings.oldBytes() > limitBytes) {
+            return true;
+        }
+        readings.collect();
+        return isOver();
+    }
+
+    private boolean isOver() {
+        usedBytes = readings.usedBytes();
+        return usedBytes > limitBytes || readings.isHeapFull();
+    }
+
+    @Override
+    public void close() {
+        Worker running = worker;
+        if (running != null) {
+            running.close();
+        }
+    }
+}

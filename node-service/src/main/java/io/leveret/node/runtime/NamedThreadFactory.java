@@ -1,0 +1,33 @@
+package io.leveret.node.runtime;
+
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Creates daemon threads with the name {@code leveret-<name>-<n>}, so that a thread dump shows the component of each
+ * thread.
+ */
+public final class NamedThreadFactory implements ThreadFactory {
+    private final String name;
+    private final AtomicInteger count = new AtomicInteger();
+
+    public NamedThreadFactory(String name) {
+        this.name = name;
+    }
+
+    @Override
+    public Thread newThread(Runnable task) {
+        return named("leveret-" + name + "-" + count.incrementAndGet(), task);
+    }
+
+    /** Runs the task on a thread of this name when the process is told to end. */
+    public static void atExit(String name, Runnable task) {
+        Runtime.getRuntime().addShutdownHook(named("leveret-" + name, task));
+    }
+
+    static Thread named(String name, Runnable task) {
+        Thread thread = new Thread(task, name);
+        thread.setDaemon(true);
+        return thread;
+    }
+}

@@ -1,0 +1,63 @@
+package io.leveret.node.server.coordination;
+
+import io.leveret.model.NodeName;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The alarms that are on, by node. Pure. */
+final class ActiveAlarms {
+    static final int MEMORY = 1;
+    static final int DISK = 2;
+    /** The node is suspended, because its disk hangs. This blocks no publisher: its queues move to other nodes. */
+    static final int SUSPENDED = 4;
+
+    private final Map<NodeName, Integer> byNode = new HashMap<>();
+
+    /** Sets or clears one alarm of a node. */
+    void change(NodeName node, int alarm, boolean isOn) {
+        int before = of(node);
+        set(node, isOn ? before | alarm : before & ~alarm);
+    }
+
+    /** Replaces all alarms of a node. */
+    void set(NodeName node, int alarms) {
+        if (alarms == 0) {
+            byNode.remove(node);
+        } else {
+            byNode.put(node, alarms);
+        }
+    }
+
+    /** Removes a node and its alarms. */
+    void forget(NodeName node) {
+        byNode.remove(node);
+    }
+
+    /** The alarms of a node as bits. */
+    int of(NodeName node) {
+        return byNode.getOrDefault(node, 0);
+    }
+
+    /** The nodes with this alarm. */
+    Set<NodeName> with(int alarm) {
+        return byNode.entrySet().stream()
+                .filter(each -> (each.getValue() & alarm) != 0)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** The reason why publishers are blocked, in the words of RabbitMQ; null when they are not. */
+    @Nullable
+    String reason() {
+        int all = byNode.values().stream().reduce(0, (a, b) -> a | b);
+        return switch (all & (MEMORY | DISK)) {
+            case 0 -> null;
+            case MEMORY -> "low on memory";
+            case DISK -> "low on disk";
+            default -> "low on disk & memory";
+        };
+    }
+}

@@ -1,0 +1,87 @@
+package io.leveret.node.server.coordination;
+
+import io.leveret.model.UserName;
+import io.leveret.model.VhostName;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.QueueOwner;
+import io.leveret.node.broker.definitions.VhostReplicationState;
+import io.leveret.node.clients.ConnectionRegistry;
+import io.leveret.node.cluster.metadata.ClusterDelta;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.MetadataListener;
+import io.leveret.node.cluster.metadata.MetadataStore;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Closes the connections that have lost their vhost, their user or their exclusive queues, and those of a vhost that becomes passive.
+ *
+ * <p>The cluster deletes the exclusive queues of a node that it records as down. If the node was only cut off, its
+ * clients are still connected, and would wait for messages of queues that are gone. The same holds for a client that
+ * cannot be sent a basic.cancel. Called on the thread that applies metadata.
+ */
+public final class ConnectionEvictor implements MetadataListener {
+    private static final String GIVEN_UP =
+            "the cluster lost contact with this node, and deleted the exclusive queues of its connections";
+    private static final String QUEUES_MAY_BE_GONE =
+            "the cluster lost contact with this node, and may have deleted queues that its clients consume from";
+
+    private final ConnectionRegistry connections;
+    private final MetadataStore store;
+    private ClusterImage before;
+
+    public ConnectionEvictor(ConnectionRegistry connections, MetadataStore store) {
+        this.connections = connections;
+        this.store = store;
+        this.before = store.cluster();
+    }
+
+    @Override
+    public void changed(ClusterDelta delta, ClusterImage image) {
+        for (VhostName vhost : delta.definitions().vhostsDeleted()) {
+            connections.closeVhost(vhost, "vhost '" + vhost + "' is deleted");
+        }
+        for (UserName user : delta.definitions().access()) {
+            if (image.definitions().user(user) == null) {
+                connections.closeUser(user, "user '" + user + "' is deleted");
+            }
+        }
+        if ((delta.isReload() || delta.nodes().contains(store.localNode())) && isGivenUp(image)) {
+            connections.closeOwners(ownersHere(before), GIVEN_UP);
+            connections.closeWithoutCancelNotify(QUEUES_MAY_BE_GONE);
+        }
+        if (delta.isReload()
+                || delta.definitions().hasParameters()
+                || !delta.definitions().vhostsDeleted().isEmpty()) {
+            followRoles(image.definitions());
+        }
+        before = image;
+    }
+
+    private void followRoles(DefinitionsImage definitions) {
+        Set<VhostName> switching = new HashSet<>();
+        definitions.internal().replications().forEach((vhost, replication) -> {
+            if (replication.role() == VhostReplicationState.Role.YIELDING) {
+                switching.add(vhost);
+            } else if (replication.role() == VhostReplicationState.Role.PASSIVE
+                    && before.definitions().role(vhost) != VhostReplicationState.Role.PASSIVE) {
+                connections.closeClients(vhost, VhostReplicationState.refusal(vhost));
+            }
+        });
+        connections.blockForSwitchover(Set.copyOf(switching));
+    }
+
+    private boolean isGivenUp(ClusterImage image) {
+        ClusterNode self = image.node(store.localNode());
+        return self != null && self.boot() == store.boot() && !self.isLive();
+    }
+
+    private Set<String> ownersHere(ClusterImage image) {
+        return image.definitions().owners().values().stream()
+                .filter(owner -> owner.node().equals(store.localNode()))
+                .map(QueueOwner::toString)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+}

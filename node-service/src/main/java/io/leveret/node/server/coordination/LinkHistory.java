@@ -1,0 +1,41 @@
+package io.leveret.node.server.coordination;
+
+/**
+ * Decides from periodic samples whether one link is broken. It counts samples rather than time, so that a pause of this
+ * process is not mistaken for an outage. Deterministic, no I/O. Not thread-safe.
+ */
+final class LinkHistory {
+    static final long SAMPLE_MILLIS = 500;
+
+    /** Three seconds. A reconnect to a node that has just started takes up to half of that. */
+    static final int GRACE_SAMPLES = 6;
+
+    /** A link that breaks again within one minute is flapping. */
+    static final int FLAP_WINDOW_SAMPLES = 120;
+
+    /** A flapping link counts as broken until it has worked for 15 seconds. */
+    static final int HOLD_DOWN_SAMPLES = 30;
+
+    private long disconnected;
+    private long connected;
+    private long sinceRecovery = FLAP_WINDOW_SAMPLES;
+    private boolean isBroken;
+    private boolean isFlapping;
+
+    void record(boolean isConnected) {
+        connected = isConnected ? connected + 1 : 0;
+        disconnected = isConnected ? 0 : disconnected + 1;
+        sinceRecovery++;
+        if (!isBroken && disconnected >= GRACE_SAMPLES) {
+            isBroken = true;
+            isFlapping = sinceRecovery < FLAP_WINDOW_SAMPLES;
+        } else if (isBroken && connected >= (isFlapping ? HOLD_DOWN_SAMPLES : 1)) {
+            isBroken = false;
+            sinceRecovery = 0;
+        }
+    }
+
+    boolean isBroken() {
+        return isBroken;
+    }
+}

@@ -1,0 +1,125 @@
+package io.leveret.node.server.coordination;
+
+import io.leveret.model.Majority;
+import io.leveret.model.NodeName;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.peer.PeerLink;
+import io.leveret.node.cluster.peer.PeerTransport;
+import io.leveret.node.control.spi.PeerLinkStatus;
+import io.leveret.node.runtime.SerialExecutor;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Samples this node's links. A link can be broken only while both of its nodes are live, so a restart raises no alarm.
+ * Samples run on the executor, and end with it; the results are thread-safe. Bound: one entry per node.
+ */
+public final class LinkMonitor implements PeerLinkStatus {
+    /** A reset connection is replaced much faster. */
+    private static final int MAJORITY_GRACE_SAMPLES = 3;
+
+    private final MetadataStore store;
+    private final Supplier<Set<NodeName>> voters;
+    private final PeerTransport transport;
+    private final Predicate<Set<NodeName>> hasClientsOfLeadersOn;
+    private final SerialExecutor executor;
+    private Map<Peer, LinkHistory> histories = Map.of();
+    private volatile Set<NodeName> broken = Set.of();
+    private volatile int samplesWithoutMajority;
+
+    private record Peer(NodeName name, long boot) {}
+
+    private LinkMonitor(
+            MetadataStore store,
+            Supplier<Set<NodeName>> voters,
+            PeerTransport transport,
+            Predicate<Set<NodeName>> hasClientsOfLeadersOn,
+            SerialExecutor executor) {
+        this.store = store;
+        this.voters = voters;
+        this.transport = transport;
+        this.hasClientsOfLeadersOn = hasClientsOfLeadersOn;
+        this.executor = executor;
+    }
+
+    /** @param hasClientsOfLeadersOn whether a local client uses a queue that one of the given nodes leads */
+    public static LinkMonitor start(
+            MetadataStore store,
+            Supplier<Set<NodeName>> voters,
+            PeerTransport transport,
+            Predicate<Set<NodeName>> hasClientsOfLeadersOn,
+            SerialExecutor executor) {
+        LinkMonitor monitor = new LinkMonitor(store, voters, transport, hasClientsOfLeadersOn, executor);
+        executor.execute(monitor::sample);
+        return monitor;
+    }
+
+    private void sample() {
+        executor.schedule(this::sample, TimeUnit.MILLISECONDS.toNanos(LinkHistory.SAMPLE_MILLIS));
+        // A paused node has an outdated image, and does not know which nodes are live.
+        boolean isPaused = !store.hasMajority();
+        if (isPaused) {
+            samplesWithoutMajority = MAJORITY_GRACE_SAMPLES;
+        } else {
+            samplesWithoutMajority =
+                    isConnectedToMajority() ? 0 : Math.min(samplesWithoutMajority + 1, MAJORITY_GRACE_SAMPLES);
+        }
+        ClusterImage image = store.cluster();
+        ClusterNode self = image.node(store.localNode());
+        boolean isLive = !isPaused && self != null && self.isLive() && self.boot() == store.boot();
+        histories = isLive ? sampleLivePeers(image) : Map.of();
+        broken = histories.entrySet().stream()
+                .filter(each -> each.getValue().isBroken())
+                .map(each -> each.getKey().name())
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    private Map<Peer, LinkHistory> sampleLivePeers(ClusterImage image) {
+        Map<Peer, LinkHistory> next = new HashMap<>();
+        for (ClusterNode node : image.nodes().values()) {
+            if (node.isLive() && !node.name().equals(store.localNode())) {
+                Peer peer = new Peer(node.name(), node.boot());
+                LinkHistory history = next.computeIfAbsent(peer, key -> histories.getOrDefault(key, new LinkHistory()));
+                history.record(isConnected(node.name()));
+            }
+        }
+        return next;
+    }
+
+    private boolean isConnectedToMajority() {
+        Set<NodeName> all = voters.get();
+        long connected = all.stream()
+                .filter(node -> node.equals(store.localNode()) || isConnected(node))
+                .count();
+        return connected >= Majority.of(all.size());
+    }
+
+    @Override
+    public boolean isConnected(NodeName peer) {
+        PeerLink link = transport.link(peer);
+        return link != null && link.isConnected();
+    }
+
+    @Override
+    public Set<NodeName> broken() {
+        return broken;
+    }
+
+    @Override
+    public boolean reachesMajority() {
+        return samplesWithoutMajority < MAJORITY_GRACE_SAMPLES || isConnectedToMajority();
+    }
+
+    @Override
+    public boolean areClientsAffected() {
+        Set<NodeName> peers = broken;
+        return !peers.isEmpty() && hasClientsOfLeadersOn.test(peers);
+    }
+}

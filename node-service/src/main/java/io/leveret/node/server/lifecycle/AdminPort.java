@@ -1,0 +1,44 @@
+package io.leveret.node.server.lifecycle;
+
+import io.leveret.model.Values;
+import io.leveret.node.runtime.Pause;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.util.Map;
+
+/** The port of the admin that runs beside this node in one container. The admin opens it when it has started. Any thread. */
+public final class AdminPort {
+    private static final int PAUSE_MILLIS = 200;
+
+    private final InetSocketAddress address;
+
+    /** @throws IllegalArgumentException if the port is invalid */
+    public AdminPort(Map<String, String> settings) {
+        String host = settings.getOrDefault("LEVERET_ADMIN_BIND", "");
+        String port = settings.getOrDefault("LEVERET_ADMIN_PORT", "");
+        address =
+                new InetSocketAddress(host.isEmpty() ? "127.0.0.1" : host, port.isEmpty() ? 15672 : Values.port(port));
+    }
+
+    /** @return whether the port has opened in about this time */
+    public boolean awaitOpen(int seconds) throws InterruptedException {
+        for (int waited = 0; !isOpen(); waited += PAUSE_MILLIS) {
+            if (waited >= seconds * 1000) {
+                return false;
+            }
+            Pause.millis(PAUSE_MILLIS);
+        }
+        return true;
+    }
+
+    private boolean isOpen() {
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+            socket.connect(address, PAUSE_MILLIS);
+            return true;
+        } catch (IOException closed) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.leveret.node.server.lifecycle;
+
+import io.leveret.model.MemberAddress;
+import io.leveret.node.cluster.discovery.Roster;
+import io.leveret.node.cluster.membership.HazelcastMembership;
+import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.NodeIdentity;
+import io.leveret.node.cluster.peer.NettyPeerTransport;
+import io.leveret.node.cluster.progress.ProgressExchange;
+import io.leveret.node.cluster.raft.BootCheck;
+import io.leveret.node.cluster.raft.NodeRenamer;
+import io.leveret.node.cluster.raft.RatisMetadataStore;
+import io.leveret.node.config.ComponentSettings;
+import io.leveret.node.runtime.CloseStack;
+import io.leveret.node.runtime.FaultHandler;
+import io.leveret.node.server.coordination.FailureDetector;
+import io.leveret.node.server.coordination.RaftPeerListener;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+
+/**
+ * Brings a starting broker into contact with the other nodes: Raft, links and membership. One thread, which it blocks.
+ *
+ * @param opened takes the parts that are started here
+ */
+public record ClusterConnector(
+        ComponentSettings settings,
+        DataDirectory data,
+        RatisMetadataStore store,
+        NettyPeerTransport transport,
+        ProgressExchange progress,
+        CloseStack opened,
+        FaultHandler faults) {
+
+    /**
+     * Returns when this node has caught up with a majority, and that majority has the same history.
+     *
+     * @param restartReason completed when the data folder turns out not to fit the cluster, now or later
+     * @param aborted ends all waiting when it fails
+     */
+    public void make(
+            NodeIdentity identity,
+            FailureDetector seen,
+            CompletableFuture<RestartReason> restartReason,
+            CompletableFuture<Object> aborted)
+            throws IOException, InterruptedException, ExecutionException {
+        progress.outvoted()
+                .thenAccept(others -> restartReason.complete(
+                        new RestartReason("its metadata contradicts that of " + others, null, true)));
+        transport.listen(new RaftPeerListener(store));
+
+        // Before the links: a node that sees a new link calls this node's Raft at once, and backs off if that fails.
+        CompletionStage<?> caughtUp = store.start().whenComplete((done, failure) -> {
+            if (failure instanceof BootCheck.BootTooLowException) {
+                restartReason.complete(RestartReason.of(String.valueOf(failure.getMessage())));
+            }
+        });
+        progress.start(faults);
+        transport.start();
+        Roster roster = settings.roster();
+        linkTo(roster);
+        if (settings.config().standby() == null) {
+            // A node with a standby is alone in its cluster, and takes over sooner without this.
+            HazelcastMembership membership = new HazelcastMembership(settings.membership(identity));
+            seen.listenTo(membership);
+            membership.start(faults);
+            opened.add(membership);
+        }
+        StartupWaiter wait = new StartupWaiter(aborted);
+        wait.until(
+                caughtUp,
+                () -> "the metadata of a majority; Raft leader: " + Objects.toString(store.raftLeader(), "none")
+                        + ", voters: " + store.voters());
+        MemberAddress self = settings.config().self();
+        while (!self.equals(store.cluster().addresses().get(self.name()))) {
+            List<MemberAddress> voters = roster.members().stream()
+                    .filter(each -> store.voters().contains(each.name()))
+                    .toList();
+            wait.until(
+                    store.propose(new ClusterCommand.PutAddress(self, voters)).handle((outcome, failure) -> true),
+                    () -> "the cluster to record this node's address");
+        }
+        NodeRenamer.finish(data.files(), store, aborted);
+        opened.add(new RosterUpdater(store, data.files(), roster.clusterId(), this::linkTo, faults));
+        wait.until(progress.confirmed(), () -> "links to a majority that has the same metadata as this node");
+    }
+
+    private void linkTo(Roster roster) {
+        transport.members(roster.without(settings.config().nodeName()).members().stream()
+                .collect(Collectors.toMap(
+                        MemberAddress::name,
+                        each -> InetSocketAddress.createUnresolved(each.host(), each.linkPort()))));
+    }
+}

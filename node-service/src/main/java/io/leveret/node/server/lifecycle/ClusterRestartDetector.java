@@ -1,0 +1,112 @@
+package io.leveret.node.server.lifecycle;
+
+import io.leveret.model.NodeName;
+import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.peer.NettyPeerTransport;
+import io.leveret.node.cluster.peer.PeerLink;
+import io.leveret.node.runtime.SerialExecutor;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds out whether the whole cluster has been down, and then deletes the non-durable exchanges. A starting node runs this before
+ * its {@code NodeUp}, so nothing is deleted that a client has declared since.
+ *
+ * <p>Each process that is recorded as live needs proof of its exit: its node links with another boot, or refuses connections. A
+ * silent node may still be running, so the exchanges stay. Owned by one executor.
+ */
+public final class ClusterRestartDetector {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterRestartDetector.class);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final int MAX_POLLS = 30;
+
+    private final MetadataStore store;
+    private final NettyPeerTransport transport;
+    private final SerialExecutor executor;
+    private final Set<ClusterNode> exited = ConcurrentHashMap.newKeySet();
+    private final CompletableFuture<Boolean> result = new CompletableFuture<>();
+
+    private ClusterRestartDetector(MetadataStore store, NettyPeerTransport transport, SerialExecutor executor) {
+        this.store = store;
+        this.transport = transport;
+        this.executor = executor;
+    }
+
+    /** Completes with true if there were non-durable exchanges, and the whole cluster has been down. Never fails. */
+    public static CompletionStage<Boolean> run(
+            MetadataStore store, NettyPeerTransport transport, SerialExecutor executor) {
+        ClusterRestartDetector detector = new ClusterRestartDetector(store, transport, executor);
+        executor.execute(() -> detector.poll(MAX_POLLS));
+        return detector.result;
+    }
+
+    private void poll(int pollsLeft) {
+        ClusterImage image = store.cluster();
+        if (!image.hasTransientExchanges() || image.nodes().values().stream().anyMatch(this::isRunning)) {
+            result.complete(false);
+            return;
+        }
+        Map<NodeName, Long> exitedBoots = new HashMap<>();
+        boolean isProved = true;
+        for (ClusterNode node : image.nodes().values()) {
+            if (node.isLive() && hasExited(node)) {
+                exitedBoots.put(node.name(), node.boot());
+            } else if (node.isLive()) {
+                isProved = false;
+                transport.isRefusing(node.name()).thenAccept(isRefusing -> onProbed(node, isRefusing));
+            }
+        }
+        if (isProved) {
+            deleteExchanges(image, exitedBoots);
+        } else if (pollsLeft > 0) {
+            executor.schedule(() -> poll(pollsLeft - 1), POLL_NANOS);
+        } else {
+            LOG.info("keeping the non-durable exchanges, because an unreachable node may still be running");
+            result.complete(false);
+        }
+    }
+
+    private boolean isRunning(ClusterNode node) {
+        PeerLink link = transport.link(node.name());
+        return link != null && link.peerBoot() == node.boot();
+    }
+
+    private boolean hasExited(ClusterNode node) {
+        PeerLink link = transport.link(node.name());
+        return node.name().equals(store.localNode())
+                || exited.contains(node)
+                || (link != null && link.peerBoot() != node.boot());
+    }
+
+    private void onProbed(ClusterNode node, boolean isRefusing) {
+        if (isRefusing) {
+            exited.add(node);
+        }
+    }
+
+    private void deleteExchanges(ClusterImage image, Map<NodeName, Long> exitedBoots) {
+        if (!new FeatureFlags(image).isEnabled(Feature.TRANSIENT_EXCHANGES)) {
+            // The rule of earlier releases deletes them as the nodes come up.
+            result.complete(true);
+            return;
+        }
+        store.propose(new ClusterCommand.DeleteTransientExchanges(exitedBoots)).whenComplete((outcome, failure) -> {
+            if (failure == null && !outcome.isRefused()) {
+                LOG.info("deleted the non-durable exchanges, because the whole cluster has been down");
+            }
+            result.complete(true);
+        });
+    }
+}

@@ -1,0 +1,110 @@
+package io.leveret.node.server.lifecycle;
+
+import io.leveret.model.QueueName;
+import io.leveret.node.clients.ConnectionRegistry;
+import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.ClusterDelta;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.MetadataListener;
+import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.runtime.Cancellable;
+import io.leveret.node.runtime.SerialExecutor;
+import io.leveret.node.server.coordination.ClusterPlanner;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Does this node's part while the metadata has it as draining: it refuses new clients, and closes the connections of the
+ * others at a pace. The placement moves the leaders away. This class asks for them back when the node is revived.
+ * Owned by its executor.
+ */
+public final class Maintenance implements MetadataListener {
+    private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
+    private static final String REASON = "Node was put into maintenance mode";
+    /** The other nodes must take each client that leaves, with its handshake and its declarations. */
+    private static final int CLOSED_PER_TICK = 20;
+
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final MetadataStore store;
+    private final ConnectionRegistry connections;
+    private final ClusterPlanner planner;
+    private final SerialExecutor executor;
+    /** Connections that were told to close. A client that does not answer must not hold up the others. */
+    private final Set<String> told = new HashSet<>();
+
+    private List<QueueName> ledBefore = List.of();
+    /** Null unless the node is draining. */
+    private @Nullable Cancellable tick;
+
+    public Maintenance(
+            MetadataStore store, ConnectionRegistry connections, ClusterPlanner planner, SerialExecutor executor) {
+        this.store = store;
+        this.connections = connections;
+        this.planner = planner;
+        this.executor = executor;
+    }
+
+    /** Ends the maintenance of the former run, because scripts for RabbitMQ count on a restart to do that. */
+    public CompletionStage<?> start() {
+        store.addListener(this);
+        return endFormer();
+    }
+
+    private CompletionStage<Boolean> endFormer() {
+        if (!store.cluster().isDraining(store.localNode())) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return store.propose(new ClusterCommand.SetDraining(store.localNode(), false))
+                .handle((outcome, failure) -> true)
+                .thenComposeAsync(answered -> endFormer(), task -> executor.schedule(task, TICK_NANOS));
+    }
+
+    @Override
+    public void changed(ClusterDelta delta, ClusterImage image) {
+        if (delta.isReload() || !delta.nodes().isEmpty()) {
+            connections.refuseForMaintenance(image.isDraining(store.localNode()) ? REASON : null);
+            executor.execute(() -> follow(image));
+        }
+    }
+
+    private void follow(ClusterImage image) {
+        boolean isDraining = image.isDraining(store.localNode());
+        if (isDraining && tick == null) {
+            ledBefore = image.placements().values().stream()
+                    .filter(each -> each.isLedBy(store.localNode()))
+                    .map(QueuePlacement::queue)
+                    .toList();
+            LOG.info(
+                    "maintenance mode: draining {} queue leaders and {} connections",
+                    ledBefore.size(),
+                    connections.size());
+            closeSome();
+        } else if (!isDraining && tick != null) {
+            LOG.info("this node is revived, and accepts clients");
+            tick.cancel();
+            tick = null;
+            told.clear();
+            planner.bringBack(ledBefore);
+        }
+    }
+
+    private void closeSome() {
+        Set<String> next = connections.names().stream()
+                .filter(each -> !told.contains(each))
+                .limit(CLOSED_PER_TICK)
+                .collect(Collectors.toSet());
+        told.addAll(next);
+        connections.closeConnections(next, REASON);
+        tick = executor.schedule(this::closeSome, TICK_NANOS);
+    }
+}

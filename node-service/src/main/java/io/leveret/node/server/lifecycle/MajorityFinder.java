@@ -1,0 +1,80 @@
+package io.leveret.node.server.lifecycle;
+
+import io.leveret.model.NodeName;
+import io.leveret.node.cluster.discovery.Roster;
+import io.leveret.node.cluster.metadata.MajorityReport;
+import io.leveret.node.config.NodeConfig;
+import io.leveret.node.control.spi.DiscoveryClient;
+import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.Randomness;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the nodes of this cluster that serve with a majority. It uses the control API, because Raft reaches only nodes of
+ * one generation. It logs once for each node that it and this one are in different clusters. Any thread.
+ */
+public final class MajorityFinder {
+    private static final Logger LOG = LoggerFactory.getLogger(MajorityFinder.class);
+
+    private final Set<NodeName> strangers = ConcurrentHashMap.newKeySet();
+    private final NodeConfig config;
+    private final NodeClock clock;
+    private final Randomness randomness;
+    private @Nullable DiscoveryClient client;
+
+    public MajorityFinder(NodeConfig config, NodeClock clock, Randomness randomness) {
+        this.config = config;
+        this.clock = clock;
+        this.randomness = randomness;
+    }
+
+    /**
+     * Asks the members, except this node and the given ones. Completes within some seconds, and never fails.
+     *
+     * @param isEnough such an answer is the whole result, so that nobody waits for a machine that is off
+     */
+    public CompletableFuture<List<MajorityReport>> ask(
+            Roster roster, Set<NodeName> except, Predicate<MajorityReport> isEnough) {
+        List<CompletableFuture<Optional<MajorityReport>>> asked = roster.members().stream()
+                .filter(each -> !each.name().equals(config.nodeName()) && !except.contains(each.name()))
+                .map(each -> client().standing(each.control(), config.self(), roster.clusterId())
+                        .thenApply(answer -> answer.filter(report -> isOf(roster.clusterId(), report, each.name()))))
+                .toList();
+        CompletableFuture<List<MajorityReport>> all = CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
+                .thenApply(done ->
+                        asked.stream().flatMap(each -> each.join().stream()).toList());
+
+        asked.forEach(each ->
+                each.thenAccept(answer -> answer.filter(isEnough).map(List::of).ifPresent(all::complete)));
+        return all;
+    }
+
+    /** A node that is alone asks nobody, and needs no HTTP client. */
+    public synchronized DiscoveryClient client() {
+        if (client == null) {
+            client = new DiscoveryClient(config.secret(), clock, randomness, config.isTlsRequired());
+        }
+        return client;
+    }
+
+    private boolean isOf(String clusterId, MajorityReport answer, NodeName member) {
+        if (answer.clusterId().equals(clusterId)) {
+            strangers.remove(member);
+            return true;
+        }
+        if (strangers.add(member)) {
+            LOG.error(
+                    "member {} serves another cluster: it was wiped or reset, and has not joined again. Its clients do not see the queues of this one. Run join_cluster on it, or use forget_cluster_node",
+                    member);
+        }
+        return false;
+    }
+}

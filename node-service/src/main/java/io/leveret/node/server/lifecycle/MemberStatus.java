@@ -1,0 +1,169 @@
+package io.leveret.node.server.lifecycle;
+
+import io.leveret.model.Majority;
+import io.leveret.model.MemberAddress;
+import io.leveret.model.NodeName;
+import io.leveret.model.NodeRole;
+import io.leveret.model.view.MemberView;
+import io.leveret.node.cluster.discovery.Roster;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.raft.RaftRoles;
+import io.leveret.node.cluster.raft.RatisMetadataStore;
+import io.leveret.node.config.NodeConfig;
+import io.leveret.node.control.spi.KnownMembers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Describes this process and its cluster for cluster_status, at one moment and in any state. One thread. */
+public final class MemberStatus {
+    private final NodeConfig config;
+    private final @Nullable Roster roster;
+    private final @Nullable RatisMetadataStore store;
+    private final ClusterImage image;
+    private final RaftRoles roles;
+    private final Map<NodeName, String> controls = new TreeMap<>();
+
+    /**
+     * @param roster null while the node belongs to no cluster
+     * @param store null while the process has no broker
+     */
+    public MemberStatus(NodeConfig config, @Nullable Roster roster, @Nullable RatisMetadataStore store) {
+        this.config = config;
+        this.roster = roster;
+        this.store = store;
+        image = store == null ? ClusterImage.EMPTY : store.cluster();
+        roles = store == null ? RaftRoles.UNKNOWN : RaftRoles.of(store);
+        // The image of a node that has not caught up may be much older than its roster.
+        Iterable<MemberAddress> members = store != null && store.hasMajority()
+                ? image.addresses().values()
+                : roster == null ? config.members() : roster.members();
+        members.forEach(each -> controls.put(each.name(), each.control()));
+    }
+
+    /** @param obstacle why the node has not found a cluster yet */
+    public KnownMembers known(String state, String version, String obstacle) {
+        NodeName name = config.nodeName();
+        MemberView self = new MemberView(
+                name.value(),
+                config.self().control(),
+                role(config.role()),
+                raft(name),
+                version,
+                store == null ? null : store.boot(),
+                state,
+                image.isDraining(name),
+                waitsFor(state, obstacle),
+                null);
+        List<MemberView> others = Stream.of(controls.keySet(), roles.voters(), roles.learners())
+                .flatMap(names -> names.stream())
+                .distinct()
+                .filter(each -> !each.equals(name))
+                .map(this::other)
+                .toList();
+        return new KnownMembers(roster == null ? null : roster.clusterId(), self, others);
+    }
+
+    private MemberView other(NodeName name) {
+        ClusterNode node = image.node(name);
+        return new MemberView(
+                name.value(),
+                controls.get(name),
+                node == null ? null : role(node.role()),
+                raft(name),
+                new FeatureFlags(image).version(name),
+                node == null ? null : node.boot(),
+                null,
+                image.isDraining(name),
+                roles.learners().contains(name) ? List.of(toCatchUp(name)) : List.of(),
+                null);
+    }
+
+    private static String role(NodeRole role) {
+        return role == NodeRole.WITNESS ? "witness" : "data";
+    }
+
+    private @Nullable String raft(NodeName name) {
+        if (roles.voters().contains(name)) {
+            return name.equals(roles.leader()) ? "leader" : "voter";
+        }
+        return roles.learners().contains(name) ? "learner" : null;
+    }
+
+    private List<String> waitsFor(String state, String obstacle) {
+        return switch (state) {
+            case "stopped" -> List.of("start_app");
+            case "waiting" -> List.of("the data directory, which another process has locked");
+            case "stopping" -> List.of("other nodes to take over its queues");
+            case "starting" -> List.of(toStart(obstacle));
+            case "leaving" -> List.of(toLeave());
+            case "paused" -> List.of(roles.leader() == null ? majority() : "its disk, or the newest metadata");
+            default -> config.isSafeMode() ? List.of("a restart without LEVERET_SAFE_MODE") : whileRunning();
+        };
+    }
+
+    private String toStart(String obstacle) {
+        if (store == null) {
+            return obstacle.isEmpty() ? "its data to be read" : roster == null ? "a cluster: " + obstacle : obstacle;
+        }
+        if (roles.equals(RaftRoles.UNKNOWN)) {
+            return "the nodes " + controls.keySet() + ": all to form a cluster, or a majority to let it join";
+        }
+        if (store.hasMajority()) {
+            return "its queues and definitions to be loaded";
+        }
+        boolean isVoter = roles.voters().contains(config.nodeName());
+        return isVoter && roles.leader() == null ? majority() : toCatchUp(config.nodeName());
+    }
+
+    private String toCatchUp(NodeName name) {
+        return "the metadata from the Raft leader" + (roles.learners().contains(name) ? ", to become a voter" : "");
+    }
+
+    private String toLeave() {
+        int queues = image.queuesNeeding(config.nodeName()).size();
+        if (roles.leader() == null) {
+            return majority();
+        }
+        return queues == 0
+                ? "its removal from the Raft voters"
+                : "other nodes to have " + queues + " of its queues in sync";
+    }
+
+    private String majority() {
+        return "a majority: " + Majority.of(roles.voters().size()) + " of " + roles.voters();
+    }
+
+    private List<String> whileRunning() {
+        NodeName name = config.nodeName();
+        int leaderless = 0;
+        int behind = 0;
+        for (QueuePlacement each : image.placements().values()) {
+            if (each.replica(name) != null && each.leader() == null) {
+                leaderless++;
+            } else if (each.replica(name) != null && !each.inSync().contains(name)) {
+                behind++;
+            }
+        }
+        List<String> waits = new ArrayList<>();
+        if (roles.leader() == null) {
+            waits.add(majority());
+        }
+        if (leaderless > 0) {
+            waits.add("a leader for " + leaderless + " of its queues");
+        }
+        if (behind > 0) {
+            waits.add("the synchronisation of " + behind + " of its mirrors");
+        }
+        if (image.isDraining(name)) {
+            waits.add("revive");
+        }
+        return waits;
+    }
+}

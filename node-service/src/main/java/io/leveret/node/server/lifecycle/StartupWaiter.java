@@ -1,0 +1,40 @@
+package io.leveret.node.server.lifecycle;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The waits of a start. They have no deadline, because other nodes may be down for long, so they say what they wait for.
+ *
+ * @param aborted ends all waiting when it fails
+ * @param interval between two lines in the log
+ */
+public record StartupWaiter(CompletableFuture<?> aborted, Duration interval) {
+    private static final Logger LOG = LoggerFactory.getLogger(StartupWaiter.class);
+
+    public StartupWaiter(CompletableFuture<?> aborted) {
+        this(aborted, Duration.ofSeconds(30));
+    }
+
+    public void until(CompletionStage<?> stage, Supplier<String> what) throws InterruptedException, ExecutionException {
+        CompletableFuture<?> end = CompletableFuture.anyOf(aborted, stage.toCompletableFuture());
+        for (long rounds = 1; ; rounds++) {
+            try {
+                end.get(interval.toMillis(), TimeUnit.MILLISECONDS);
+                return;
+            } catch (TimeoutException e) {
+                LOG.warn(
+                        "startup has waited {} s for {}",
+                        interval.multipliedBy(rounds).toSeconds(),
+                        what.get());
+            }
+        }
+    }
+}

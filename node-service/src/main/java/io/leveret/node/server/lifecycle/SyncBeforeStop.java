@@ -1,0 +1,87 @@
+package io.leveret.node.server.lifecycle;
+
+import io.leveret.model.Causes;
+import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
+import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.replication.LocalReplicas;
+import io.leveret.node.cluster.replication.ReplicationStatus;
+import io.leveret.node.cluster.safety.DepartureForecast;
+import io.leveret.node.cluster.safety.QueueCondition;
+import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.Pause;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delays a planned stop while this node has the only whole copy of a queue, and a mirror is about to get one. It waits
+ * neither for a mirror that is down nor for one that an operator would have to synchronise. One thread, which it blocks.
+ */
+public final class SyncBeforeStop {
+    private static final Logger LOG = LoggerFactory.getLogger(SyncBeforeStop.class);
+    private static final long LOOK_MILLIS = 100;
+
+    private final MetadataStore store;
+    private final LocalReplicas replicas;
+    private final NodeClock clock;
+
+    public SyncBeforeStop(MetadataStore store, LocalReplicas replicas, NodeClock clock) {
+        this.store = store;
+        this.replicas = replicas;
+        this.clock = clock;
+    }
+
+    public void await(Duration longest) throws InterruptedException {
+        long end = clock.nanoTime() + longest.toNanos();
+        QueueName logged = null;
+        try {
+            for (QueueName queue = awaited(end); queue != null; queue = awaited(end)) {
+                if (clock.nanoTime() - end >= 0) {
+                    LOG.warn(
+                            "stopping although no mirror of queue {} is in sync: LEVERET_STOP_SYNC_SECONDS has elapsed",
+                            queue);
+                    return;
+                }
+                if (!queue.equals(logged)) {
+                    LOG.info("shutdown waits until a mirror of {} is in sync", queue);
+                    logged = queue;
+                }
+                Pause.millis(LOOK_MILLIS);
+            }
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.warn("stopping without knowing whether the mirrors are in sync: {}", Causes.describe(e));
+        }
+    }
+
+    /** A queue that is worth waiting for, or null. */
+    private @Nullable QueueName awaited(long end) throws InterruptedException, ExecutionException, TimeoutException {
+        if (!store.hasMajority()) {
+            return null;
+        }
+        NodeName self = store.localNode();
+        for (QueueCondition each : new DepartureForecast(
+                        store.cluster(), DepartureForecast.Departure.STOP, List.of(self))
+                .mirrorCritical()) {
+            QueueName queue = each.placement().queue();
+            if (each.placement().isLedBy(self)
+                    && each.hasLiveMirror()
+                    && (each.isSyncAutomatic() || isSynchronising(queue, end))) {
+                return queue;
+            }
+        }
+        return null;
+    }
+
+    private boolean isSynchronising(QueueName queue, long end)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        ReplicationStatus status =
+                replicas.status(queue).toCompletableFuture().get(end - clock.nanoTime(), TimeUnit.NANOSECONDS);
+        return status != null && status.mirrors().stream().anyMatch(ReplicationStatus.Mirror::isSynchronising);
+    }
+}

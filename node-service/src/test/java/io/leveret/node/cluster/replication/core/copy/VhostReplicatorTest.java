@@ -1,0 +1,201 @@
+package io.leveret.node.cluster.replication.core.copy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.node.broker.message.IdRangeSet;
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.cluster.replication.core.FixedDefinitions;
+import io.leveret.node.cluster.replication.core.MessageCopy;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The order of changes across queues. */
+class VhostReplicatorTest {
+    private static final MessageId ID = new MessageId(1, 1);
+
+    /** What the active side answers next, by queue; otherwise it has no news. */
+    private final Map<String, QueueCopyResponse> news = new HashMap<>();
+
+    private final Set<String> queues = new HashSet<>(Set.of("source", "target"));
+    private final List<String> changes = new ArrayList<>();
+    private final Set<String> deadLettering = new HashSet<>();
+    private final VhostReplicator copy =
+            new VhostReplicator(new Script(), new FixedDefinitions(queues, deadLettering), 0, List.of(), () -> 1);
+    private long now = 1_000;
+
+    private final class Script implements VhostReplicator.ClusterAccess {
+        @Override
+        public List<QueueCopyResponse> askActive(List<QueueCopyRequest.Addressed> calls) {
+            return calls.stream().map(this::answer).toList();
+        }
+
+        private QueueCopyResponse answer(QueueCopyRequest.Addressed to) {
+            QueueCopyResponse usual = to.call() instanceof QueueCopyRequest.Compare
+                    ? new QueueCopyResponse.Compared(
+                            MessageId.ZERO, new IdRangeSet(), new IdRangeSet(), new IdRangeSet())
+                    : batch(List.of(), new IdRangeSet());
+            return Objects.requireNonNullElse(news.remove(to.queue()), usual);
+        }
+
+        @Override
+        public List<QueueCopyResponse> askPassive(List<QueueCopyRequest.Addressed> calls) {
+            List<QueueCopyResponse> answers = new ArrayList<>();
+            for (QueueCopyRequest.Addressed each : calls) {
+                if (each.call() instanceof QueueCopyRequest.Put put) {
+                    put.parts().forEach(part -> changes.add("added to " + each.queue()));
+                    put.removed().forEachRun((a, b, c, d) -> changes.add("removed from " + each.queue()));
+                    answers.add(new QueueCopyResponse.Stored());
+                } else {
+                    answers.add(new QueueCopyResponse.LiveIds(
+                            MessageId.ZERO, MessageId.ZERO, new IdRangeSet(), true, QueueMode.PASSIVE));
+                }
+            }
+            return answers;
+        }
+
+        @Override
+        public void setAside(String queue, IdRangeSet ids) {
+            changes.add("set aside");
+        }
+    }
+
+    private static QueueCopyResponse batch(List<MessageFragment> parts, IdRangeSet removed) {
+        return new QueueCopyResponse.Batch(
+                parts, new IdRangeSet(), removed, ID, ID, new QueueCopyResponse.QueueStatus(0, 0, QueueMode.SERVING));
+    }
+
+    private static QueueCopyResponse oneMessage() {
+        Message message = new Message("", "", new byte[2], new byte[1], true);
+        return batch(
+                List.of(MessageFragment.of(new MessageCopy(ID, message, null, false, 0, LiveMessage.NEVER), 0)),
+                new IdRangeSet());
+    }
+
+    private void rounds(int count) throws IOException {
+        for (int i = 0; i < count; i++) {
+            now += 100;
+            copy.round(now, false);
+        }
+    }
+
+    @BeforeEach
+    void leaveTheSource() throws IOException {
+        rounds(3);
+        assertThat(copy.untilMillis()).isEqualTo(now);
+        news.put("source", batch(List.of(), IdRangeSet.of(ID)));
+        rounds(1);
+    }
+
+    @Test
+    void aDeadLetterReachesItsTargetBeforeItLeavesItsSource() throws IOException {
+        assertThat(copy.untilMillis())
+                .as("the removal waits, and the lag says so")
+                .isEqualTo(now - 100);
+        news.put("target", oneMessage());
+
+        rounds(1);
+
+        assertThat(changes).containsExactly("added to target", "removed from source");
+        assertThat(copy.untilMillis()).isEqualTo(now);
+    }
+
+    @Test
+    void aRemovalWaitsForAQueueThatWasJustDeclared() throws IOException {
+        queues.add("new");
+        rounds(2);
+        news.put("new", oneMessage());
+
+        rounds(1);
+
+        assertThat(changes).containsExactly("added to new", "removed from source");
+    }
+
+    @Test
+    void aCopyThatLacksOldMessagesIsNotComplete() throws IOException {
+        QueueCopyResponse.QueueStatus counts = new QueueCopyResponse.QueueStatus(5, 5, QueueMode.SERVING);
+        news.put(
+                "target",
+                new QueueCopyResponse.Batch(List.of(), new IdRangeSet(), new IdRangeSet(), MessageId.ZERO, ID, counts));
+        rounds(1);
+        assertThat(copy.untilMillis()).isZero();
+
+        rounds(1);
+
+        assertThat(copy.untilMillis()).isEqualTo(now);
+    }
+
+    @Test
+    void aMessageThatWasNeverSentHoldsTheLagBackLikeARemoval() throws IOException {
+        rounds(1);
+        QueueCopyResponse.QueueStatus counts = new QueueCopyResponse.QueueStatus(0, 0, QueueMode.SERVING);
+        news.put("source", new QueueCopyResponse.Batch(List.of(), IdRangeSet.of(ID), new IdRangeSet(), ID, ID, counts));
+
+        rounds(1);
+
+        assertThat(copy.untilMillis()).isEqualTo(now - 100);
+    }
+
+    @Test
+    void anUnknownMessageIsSetAsideBeforeItIsRemoved() throws IOException {
+        news.put("target", new QueueCopyResponse.SessionEnded());
+        rounds(1);
+        news.put(
+                "target",
+                new QueueCopyResponse.Compared(MessageId.ZERO, new IdRangeSet(), IdRangeSet.of(ID), new IdRangeSet()));
+
+        rounds(1);
+
+        assertThat(changes).containsExactly("set aside", "removed from target");
+    }
+
+    @Test
+    void aDeadLetterWaitsForAFailingQueueHoweverLongItTakes() throws IOException {
+        deadLettering.add("source");
+        for (int round = 0; round < 400; round++) {
+            news.put("target", new QueueCopyResponse.Refused("it has no leader"));
+            rounds(1);
+        }
+        assertThat(changes).isEmpty();
+
+        rounds(2);
+
+        assertThat(changes).containsExactly("removed from source");
+    }
+
+    @Test
+    void aDeadLetterThatLeavesDuringAnAlarmMakesTheCopyIncomplete() throws IOException {
+        deadLettering.add("source");
+        MessageId next = new MessageId(1, 2);
+        QueueCopyResponse.QueueStatus counts = new QueueCopyResponse.QueueStatus(1, 1, QueueMode.SERVING);
+        news.put(
+                "target", new QueueCopyResponse.Batch(List.of(), new IdRangeSet(), new IdRangeSet(), ID, next, counts));
+
+        copy.round(++now, true);
+
+        assertThat(changes).containsExactly("removed from source");
+        assertThat(copy.untilMillis()).isZero();
+        rounds(1);
+        assertThat(copy.untilMillis()).isEqualTo(now);
+    }
+
+    @Test
+    void aQueueThatKeepsFailingHoldsTheOthersUpOnlyForAWhile() throws IOException {
+        for (int round = 0; round < 400; round++) {
+            assertThat(changes.isEmpty()).as("round %d", round).isEqualTo(round <= 300);
+            news.put("target", new QueueCopyResponse.Refused("it has no leader"));
+            rounds(1);
+        }
+
+        assertThat(copy.untilMillis()).as("the lag still counts it").isLessThan(now - 39_000);
+    }
+}

@@ -1,0 +1,65 @@
+package io.leveret.node.control.timeline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.model.timeline.TimelineEntry;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class TimelineLogTest {
+    private final TimelineLog log = new TimelineLog();
+
+    @Test
+    void logsAgreeInWhateverOrderTheEntriesAndTheirVersionsCome() {
+        Random random = new Random(1);
+        List<TimelineEntry> entries = new ArrayList<>();
+        for (int i = 0; i < 2 * TimelineLog.ENTRIES_MAX; i++) {
+            entries.add(Entries.of("e" + i, 10L * i + random.nextInt(5)));
+            entries.add(Entries.of("e" + i, 10L * i + random.nextInt(5)));
+        }
+        entries.forEach(log::add);
+        TimelineLog other = new TimelineLog();
+        Collections.shuffle(entries, random);
+        entries.forEach(other::add);
+        // The nodes pull from each other.
+        log.newestFirst().forEach(other::add);
+        other.newestFirst().forEach(log::add);
+
+        assertThat(other.newestFirst()).hasSize(TimelineLog.ENTRIES_MAX).isEqualTo(log.newestFirst());
+    }
+
+    @Test
+    void aFloodOfOneTopicDisplacesNoOther() {
+        log.add(Entries.of("policy", 1));
+        for (int i = 0; i < 200; i++) {
+            log.add(Entries.of("publish" + i, 2 + i, TimelineEntry.OPERATIONS, "x".repeat(32_768)));
+        }
+
+        assertThat(log.newestFirst())
+                .extracting(TimelineEntry::id)
+                .hasSize(64)
+                .startsWith("publish199")
+                .endsWith("policy");
+    }
+
+    @Test
+    void anEntryFollowsThoseOfAClockThatIsAhead() {
+        log.add(Entries.of("ahead", 9_000));
+        log.add(Entries.of("later", log.nextOrder(1_000)));
+
+        assertThat(log.newestFirst()).extracting(TimelineEntry::id).containsExactly("later", "ahead");
+    }
+
+    @Test
+    void aReaderGetsAnOldEntryThatArrivesLateAndNothingTwice() {
+        log.add(Entries.of("new", 9));
+        long last = log.after(0).last();
+        log.add(Entries.of("new", 9));
+        log.add(Entries.of("old", 1));
+
+        assertThat(log.after(last).entries()).extracting(TimelineEntry::id).containsExactly("old");
+    }
+}

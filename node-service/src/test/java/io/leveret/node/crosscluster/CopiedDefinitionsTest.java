@@ -1,0 +1,206 @@
+package io.leveret.node.crosscluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.DefaultConsumer;
+import io.leveret.model.VhostName;
+import io.leveret.node.runtime.SystemClock;
+import io.leveret.node.server.ControlFixture;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.ThrowingConsumer;
+import tools.jackson.databind.JsonNode;
+
+class CopiedDefinitionsTest extends TwoClusters {
+    private static final String ALL = "{'configure':'.*','write':'.*','read':'.*'}";
+
+    private List<JsonNode> definitions(ControlFixture node) {
+        return List.of(get(node, "/definitions/$"), get(node, "/operator-policies/$"), get(node, "/vhost-limits/$"));
+    }
+
+    @Test
+    void definitionsFollowWithChangesAndDeletions() throws Exception {
+        Channel active = channel(first);
+        declare(active, "q", Map.of("bytes", new byte[] {1}));
+        active.exchangeDeclare("x", "topic", true, true, Map.of());
+        active.queueBind("q", "x", "a.#");
+        active.exchangeBind("amq.fanout", "x", "b");
+        ok(first, "PUT", "/policies/$/p", "{'pattern':'q','definition':{'max-length':5}}");
+        ok(first, "PUT", "/operator-policies/$/o", "{'pattern':'q','definition':{'message-ttl':50000}}");
+        ok(first, "PUT", "/vhost-limits/$/max-queues", "{'value':9}");
+        follow(second, first);
+        assertThat(definitions(second)).isEqualTo(definitions(first));
+
+        cutLink();
+        active.queueDelete("q");
+        declare(active, "q", Map.of("x-max-priority", 3));
+        active.exchangeDelete("x");
+        active.exchangeDeclare("x", "direct", true);
+        active.queueBind("q", "x", "a.#");
+        ok(first, "PUT", "/policies/$/p", "{'pattern':'.*','definition':{'max-length':6}}");
+        ok(first, "DELETE", "/operator-policies/$/o", "");
+        ok(first, "DELETE", "/vhost-limits/$/max-queues", "");
+        first.connections().accept();
+        caughtUp(second);
+        assertThat(definitions(second)).isEqualTo(definitions(first));
+
+        active.queueBind(active.queueDeclare().getQueue(), "x", "own");
+        active.queueDelete("q");
+        caughtUp(second);
+        assertThat(get(second, "/queues/$"))
+                .as("an exclusive queue does not follow")
+                .isEmpty();
+    }
+
+    @Test
+    void aQueueLimitDoesNotStopTheReplacementOfAQueue() throws Exception {
+        ok(first, "PUT", "/vhost-limits/$/max-queues", "{'value':1}");
+        Channel active = channel(first);
+        declare(active, "old", Map.of());
+        follow(second, first);
+        cutLink();
+        active.queueDelete("old");
+        declare(active, "new", Map.of());
+        publish(active, "new", 0, 3);
+
+        first.connections().accept();
+        caughtUp(second);
+
+        assertThat(definitions(second)).isEqualTo(definitions(first));
+        assertThat(length(second, "new")).isEqualTo(3);
+    }
+
+    @Test
+    void oneBindingBesideThousandsTravelsAlone() throws Exception {
+        Channel active = channel(first);
+        declare(active, "q", Map.of());
+        for (int i = 0; i < 2_000; i++) {
+            active.queueBind("q", "amq.direct", "key" + i);
+        }
+        List<String> uris = List.of("amqp://guest:guest@127.0.0.1:" + first.amqpPort);
+        try (RemoteClusterConnection other =
+                RemoteClusterConnection.connect(uris, new VhostName(vhost), 0, new SystemClock())) {
+            DefinitionsSnapshot before = other.ask(poll(0)).definitions();
+            active.queueBind("q", "amq.direct", "key1000a");
+            active.queueUnbind("q", "amq.direct", "key7");
+
+            LinkResponse answer = other.ask(poll(before.digest()));
+
+            assertThat(before.bytes().length).isGreaterThan(100_000);
+            assertThat(answer.encode().length).isLessThan(300);
+            assertThat(answer.changes().patch().applyTo(before).bytes())
+                    .isEqualTo(other.ask(poll(0)).definitions().bytes());
+        }
+    }
+
+    private static LinkRequest poll(long digest) {
+        return new LinkRequest.PollChanges(new LinkRequest.Poll(digest, false, List.of()), 0);
+    }
+
+    @Test
+    void usersFollowAndThoseOfThePassiveClusterStay() {
+        ok(first, "PUT", "/users/app", "{'password':'one','tags':''}");
+
+        ok(first, "PUT", "/users/elsewhere", "{'password':'one','tags':''}");
+        follow(second, first);
+        ok(second, "PUT", "/users/app", "{'password':'of this cluster','tags':''}");
+        ok(first, "PUT", "/permissions/$/app", ALL);
+        caughtUp(second);
+        assertThat(get(second, "/users/app")).isEqualTo(get(first, "/users/app"));
+        ok(second, "PUT", "/users/local", "{'password':'one','tags':''}");
+        ok(second, "PUT", "/permissions/$/local", ALL);
+        ControlFixture.expect(404, second.get("/users/elsewhere"));
+
+        ok(first, "PUT", "/users/app", "{'password':'two','tags':'monitoring'}");
+        ok(first, "PUT", "/user-limits/app/max-connections", "{'value':3}");
+        caughtUp(second);
+        assertThat(get(second, "/users/app")).isEqualTo(get(first, "/users/app"));
+        ControlFixture.expect(400, "comes from the active cluster", ask(second, "DELETE", "/users/app", ""));
+
+        ok(first, "DELETE", "/permissions/$/app", "");
+        caughtUp(second);
+        ControlFixture.expect(404, ask(second, "GET", "/permissions/$/app", ""));
+        get(second, "/users/app");
+        ok(first, "DELETE", "/users/app", "");
+        caughtUp(second);
+        ControlFixture.expect(404, second.get("/users/app"));
+        get(second, "/permissions/$/local");
+    }
+
+    @Test
+    void shovelsFollowAndRestUntilThePromotion() throws Exception {
+        Channel active = channel(first);
+        declare(active, "from", Map.of());
+        declare(active, "to", Map.of());
+        publish(active, "from", 0, 5);
+        follow(second, first);
+        String ends = "'src-uri':'amqp:///" + vhost + "','src-queue':'from','dest-uri':'amqp:///" + vhost
+                + "','dest-queue':'to'";
+        ok(first, "PUT", "/parameters/shovel/$/s", "{'value':{" + ends + "}}");
+        await().atMost(SOON).until(() -> active.messageCount("to") == 5);
+        caughtUp(second);
+        assertThat(get(second, "/shovels/$").path(0).path("reason").asString())
+                .contains("starts when this vhost is active");
+
+        promote(second);
+
+        Channel promoted = channel(second);
+        publish(promoted, "from", 5, 7);
+        await().atMost(SOON).until(() -> promoted.messageCount("to") >= 7);
+        assertThat(takeAll(second, "to")).containsAll(numbers(0, 7));
+    }
+
+    @Test
+    void anImportSkipsThePassiveVhostAndGoesOn() {
+        follow(second, first);
+        String queue = "{'name':'imported','durable':true,'auto_delete':false,'arguments':{},'vhost':'";
+
+        ControlFixture.Reply reply = ask(
+                second, "POST", "/definitions?report=true", "{'queues':[" + queue + vhost + "'}," + queue + "/'}]}");
+
+        assertThat(reply.body()).contains("is passive");
+        get(second, "/queues/%2F/imported");
+    }
+
+    @Test
+    void thePassiveVhostRefusesWithAReason() throws Exception {
+        Channel active = channel(first);
+        declare(active, "q", Map.of());
+        publish(active, "q", 0, 3);
+        follow(second, first);
+        String reason = "is passive: it replicates from another cluster";
+
+        List<ThrowingConsumer<Channel>> refused = List.of(
+                each -> publish(each, "q", 3, 4),
+                each -> each.basicConsume("q", new DefaultConsumer(each)),
+                each -> each.basicGet("q", true),
+                each -> each.queuePurge("q"),
+                each -> each.queueDelete("q"),
+                each -> each.queueDeclare(),
+                each -> each.queueBind("q", "amq.topic", "#"));
+        for (ThrowingConsumer<Channel> each : refused) {
+            Channel passive = channel(second);
+            assertThatThrownBy(() -> each.accept(passive)).hasStackTraceContaining(reason);
+        }
+        ControlFixture.expect(400, reason, ask(second, "DELETE", "/queues/$/q/contents", ""));
+        ControlFixture.expect(
+                400, reason, ask(second, "PUT", "/policies/$/p", "{'pattern':'q','definition':{'max-length':1}}"));
+        ControlFixture.expect(
+                400,
+                reason,
+                ask(
+                        second,
+                        "POST",
+                        "/exchanges/$/amq.default/publish",
+                        "{'routing_key':'q','payload':'','payload_encoding':'string','properties':{}}"));
+
+        assertThat(channel(second)
+                        .queueDeclare("q", true, false, false, Map.of())
+                        .getMessageCount())
+                .isEqualTo(3);
+    }
+}

@@ -1,0 +1,48 @@
+package io.leveret.node.metrics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.model.view.MessageStats;
+import io.leveret.model.view.OverviewView;
+import io.leveret.model.view.QueueFigures;
+import io.leveret.model.view.Rate;
+import io.leveret.node.runtime.ManualExecutor;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class QueueReportCacheTest {
+    private final ManualExecutor clock = new ManualExecutor();
+    private final QueueReportCache recent = new QueueReportCache(clock);
+
+    /** Only q7 has messages. */
+    private static List<QueueReport> queues(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> queue("q" + i, i == 7 ? 1 : 0))
+                .toList();
+    }
+
+    private static QueueReport queue(String name, long ready) {
+        QueueFigures figures =
+                QueueFigures.of(new OverviewView.QueueTotals(ready, Rate.ZERO, ready, Rate.ZERO, 0, Rate.ZERO));
+        return new QueueReport("/", name, figures, new MessageStats(Map.of()), null, Set.of(), null, List.of(), null);
+    }
+
+    @Test
+    void theUsedOnesOfManyQueuesAreKeptForAWhile() {
+        recent.keep(queues(QueueReportCache.FEW + 1));
+        clock.advanceNanos(QueueReportCache.AGE_NANOS_MAX);
+        assertThat(recent.get()).extracting(QueueReport::name).containsExactly("q0", "q7");
+        clock.advanceNanos(1);
+        assertThat(recent.get()).isNull();
+    }
+
+    @Test
+    void fewQueuesAreAlwaysReadAgain() {
+        recent.keep(queues(QueueReportCache.FEW + 1));
+        recent.keep(queues(QueueReportCache.FEW));
+        assertThat(recent.get()).isNull();
+    }
+}
